@@ -20,6 +20,7 @@ dialect:
 lines:
   peer:
     neighbor: "{clock} [peer {*}] neighbor neighbor={peer} "
+    lost: "{clock} [peer {*}] neighbor-lost neighbor={peer} "
     made: '{clock} [peer {*}] gossip-made message="{message}" hash='
     received: '{clock} [peer {*}] gossip-received {*} message="{message}" hash={*} from={from}'
     cut-off: "{clock} [peer {*}] cut-off last={peer}"

@@ -4,6 +4,7 @@ steps:
   - wait-for: overlay-connected
     within: 5s + 2 gossip
   - stop: peer 1
+    probes: 2
   - expect: not-reported
     about: peer 1
     rule: A11
@@ -11,6 +12,4 @@ steps:
   - expect: living-stay-listed
     rule: A12
     points: 2
-  - wait: 1.9 liveness
-  - continue: peer 1
   - wait: 2 liveness

@@ -140,13 +140,21 @@ export class HomeGuide {
     if (line) return nodes.map((name) => ({ where: `type at ${name}`, lines: [line] }));
     if (step.send === 'glued') {
       // A peer that was suspended for two gossip intervals reads several messages at once.
-      const sleep = `sleep ${Math.ceil((2 * this.timing.gossipMs) / 1_000) + 1}`;
-      const lines = [this.signalLine('peer 1', '-STOP'), sleep, this.signalLine('peer 1', '-CONT')];
+      const lines = this.freezeLines(['peer 1'], 2 * this.timing.gossipMs + 1_000);
       return [{ where: 'when the gossip begins, let messages pile up at peer 1', lines }];
+    }
+    if (step.probes) {
+      const lines = this.freezeLines(nodes, step.probes * this.timing.livenessMs);
+      return [{ where: 'in another terminal', lines }];
     }
     const signal = step.kill ? '-9' : step.stop ? '-STOP' : '-CONT';
     const lines = nodes.map((name) => this.signalLine(name, signal));
     return [{ where: 'in another terminal', lines }];
+  }
+
+  private freezeLines(nodes: readonly NodeName[], durationMs: number): string[] {
+    const send = (signal: string) => nodes.map((name) => this.signalLine(name, signal));
+    return [...send('-STOP'), `sleep ${Math.ceil(durationMs / 1_000)}`, ...send('-CONT')];
   }
 
   /** Starts a node in a terminal of its own, or again in the one where it ran before. */

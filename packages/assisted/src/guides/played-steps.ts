@@ -131,6 +131,7 @@ function textOf({ step, nodes }: PlayedStep, network: NodeCounts, timing: Timing
     return `${names} ${were} started again${step.new === undefined ? '' : renewed[step.new]}`;
   }
   if (step.kill) return `${names} ${were} killed`;
+  if (step.probes) return `${names} ${were} suspended for ${pluralize(step.probes, 'probe')}`;
   if (step.stop) return `${names} ${were} suspended`;
   if (step.continue) return `${names} ${were} resumed`;
   if (step.say) return `“${step.say}” was typed at ${names}`;

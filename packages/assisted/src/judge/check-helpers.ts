@@ -5,8 +5,15 @@ import type { RunEvent } from '@hearsay/grader/history/run-event';
 import type { CheckResult, Verdict } from '@hearsay/grader/run/verdict';
 import { evidenceMax } from './check.js';
 
+/** The only way to pass. Without an event that shows the sentence, the result stays open. */
 export function passed(saw: string, ...evidence: readonly RunEvent[]): CheckResult {
+  if (evidence.length === 0) return unsure(`no event of the run shows that ${saw}`);
   return { verdict: 'pass', saw, evidence };
+}
+
+/** One pass for all occasions on which a rule was kept, or no result if there was none. */
+export function held(saw: string, occasions: readonly RunEvent[]): CheckResult[] {
+  return occasions.length > 0 ? [passed(saw, ...occasions.slice(0, evidenceMax))] : [];
 }
 
 /** Fails on any machine, since no delay can explain it. */
@@ -69,5 +76,6 @@ function mergeResults(verdict: Verdict, all: readonly CheckResult[]): CheckResul
   const evidence = [...new Set(events)].slice(0, evidenceMax);
   const idle = results.every(({ isIdle }) => isIdle) && { isIdle: true };
   const sure = certain.length > 0 && { isLoadIndependent: true };
-  return { verdict, saw, evidence, ...idle, ...sure };
+  const uncounted = results.every(({ isUncounted }) => isUncounted) && { isUncounted: true };
+  return { verdict, saw, evidence, ...idle, ...sure, ...uncounted };
 }

@@ -4,8 +4,8 @@ import type { NodeRole } from '@hearsay/common/address';
 import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from './check.js';
-import { allMustPass, passed, unsure } from './check-helpers.js';
-import { deadNodesOf } from './projections/deaths.js';
+import { allMustPass, unsure } from './check-helpers.js';
+import { deadNodesOf, deathsOf } from './projections/deaths.js';
 import { reviewed } from './review.js';
 import { type Run, runOf } from './run.js';
 import { mostlyUnread } from './unseen.js';
@@ -70,18 +70,20 @@ export const liveSeedCheck = eachCheck(
   () => 'no seed runs',
   (run) => run.live('seed'),
 );
-export const deathCheck = eachCheck(
-  'the dead nodes (default: all)',
-  ({ about }) =>
-    about === undefined ? 'no node is dead' : `the grader has not killed ${formatNames(about)}`,
-  deadNodesOf,
-);
+export const deathCheck = eachCheck('the dead nodes (default: all)', noDeath, deadNodesOf);
+/** A report stays a fact when its node returns. */
+export const reportCheck = eachCheck('the dead nodes (default: all)', noDeath, deathsOf);
+
+function noDeath(run: Run): string {
+  const returned = deathsOf(run).map(({ node }) => node);
+  if (returned.length > 0) return `${formatNames(returned)} came back`;
+  return run.about ? `the grader has not killed ${formatNames(run.about)}` : 'no node is dead';
+}
 
 /** What an invariant's check has found. */
 export interface Inspection {
-  readonly violations: readonly CheckResult[];
-  /** The sentence for a pass; undefined if there was nothing to check. */
-  readonly passMessage: string | undefined;
+  /** What became of the rule where it was put to the test. */
+  readonly results: readonly CheckResult[];
   /** The sentence if there was nothing to check. */
   readonly unknownMessage: string;
   /** Why there was nothing to check, if that is the programs' fault; it counts at the end. */
@@ -103,10 +105,11 @@ export function invariantCheck({
   return checkOf({ ...check, takes, holds: 'always' }, (run) => {
     const found = inspect(run);
     if ('verdict' in found) return found;
-    const { violations, passMessage, unknownMessage, missing } = found;
-    if (violations.length > 0) return allMustPass(violations, unknownMessage);
-    if (passMessage === undefined) return (run.isComplete && missing) || unsure(unknownMessage);
-    const result = run.isComplete ? passed(passMessage) : unsure(`so far: ${passMessage}`);
-    return (reads && mostlyUnread(run, reads)) ?? result;
+    const { results, unknownMessage, missing } = found;
+    if (results.length === 0) return (run.isComplete && missing) || unsure(unknownMessage);
+    const result = allMustPass(results, unknownMessage);
+    if (result.verdict !== 'pass') return result;
+    const unread = reads && mostlyUnread(run, reads);
+    return unread ?? (run.isComplete ? result : unsure(`so far: ${result.saw}`));
   });
 }

@@ -12,17 +12,20 @@
  *    `about` names other nodes than peers, say so there.
  * 4. Add passing and failing cases in assisted/test/judge, where history-builder.ts builds events
  *    without starting a process.
- * 5. Run `npm run test:only -- test/judge`, which also applies every check to a correct network.
+ * 5. Add two real runs in assisted/test/run/proofs: one keeps the rule, and one breaks it.
+ * 6. Run `npm run test:only -- test/judge`, which also applies every check to a correct network.
  */
 import type { Check } from './check.js';
 import { deathReportChecks } from './checks/death-reports.js';
 import { degreeChecks } from './checks/degrees.js';
+import { falseReportChecks } from './checks/false-reports.js';
 import { fileRequestChecks } from './checks/file-requests.js';
 import { fileTransferChecks } from './checks/file-transfers.js';
 import { forwardingChecks } from './checks/forwarding.js';
 import { gossipDeliveryChecks } from './checks/gossip-delivery.js';
 import { gossipGenerationChecks } from './checks/gossip-generation.js';
 import { knownPeerChecks } from './checks/known-peers.js';
+import { liveListingChecks } from './checks/live-listings.js';
 import { livenessChecks } from './checks/liveness.js';
 import { membershipChecks } from './checks/membership.js';
 import { membershipLogChecks } from './checks/membership-logs.js';
@@ -32,12 +35,14 @@ import { processHealthChecks } from './checks/process-health.js';
 import { receiptChecks } from './checks/receipt-logs.js';
 import { registrationChecks } from './checks/registration.js';
 import { seedMajorityChecks } from './checks/seed-majority.js';
+import { strikeChecks } from './checks/strikes.js';
 
 // In the order in which a network forms: the documentation lists them like this.
 export const checks = {
   ...processHealthChecks,
   ...registrationChecks,
   ...peerListChecks,
+  ...liveListingChecks,
   ...membershipChecks,
   ...seedMajorityChecks,
   ...overlayChecks,
@@ -50,6 +55,8 @@ export const checks = {
   ...knownPeerChecks,
   ...livenessChecks,
   ...deathReportChecks,
+  ...strikeChecks,
+  ...falseReportChecks,
   ...fileRequestChecks,
   ...fileTransferChecks,
 } as const satisfies Record<string, Check>;

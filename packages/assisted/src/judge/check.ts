@@ -1,6 +1,6 @@
 /**
- * A check asks one question about the history of a run. Its result is `unknown` where the evidence
- * does not suffice.
+ * A check asks one question about the history of a run. Its verdict and its sentence come from the
+ * same events, and what the run has not shown is `unknown`. check-helpers.ts makes the results.
  *
  * A check that must hold `once` passes as soon as it does, and fails at its deadline. One that must
  * hold `always` fails at the first violation, and passes at the end of the run.
@@ -36,6 +36,8 @@ export interface Check {
   };
   /** Whether the lab must ask the seeds for their current lists before the last result. */
   readonly needsSeedLists?: boolean;
+  /** Whether the grader must look for connections of peers to themselves, which no proxy sees. */
+  readonly needsOwnConnections?: boolean;
   /**
    * Whether a failure also counts on an overloaded machine. A forbidden message is wrong at any
    * speed; a missing one may only be late.

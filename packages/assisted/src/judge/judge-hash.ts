@@ -4,4 +4,4 @@
  *
  * Replace it with any other text when a change can alter a verdict.
  */
-export const judgeHash = '02b6095b4e42ed4b27e750e9b1e5b73c9cfe4030401109058808abe7f701d2f6';
+export const judgeHash = 'ee8250fb76e094b34b471f13a73dbbe51d1ae142e9df59d7c0d31ec20f0a0a8e';

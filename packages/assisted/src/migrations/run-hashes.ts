@@ -7,7 +7,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { runHashOf, withoutTexts } from '../grading/run-hash.js';
 import type { AdaptedProgram } from '../grading/start-problem.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
-import { asReleased } from './released-scenarios.js';
+import { asReleased, withTimedFreeze } from './released-scenarios.js';
 
 type Texts = Readonly<Record<string, { readonly title: string; readonly about?: string }>>;
 
@@ -31,7 +31,8 @@ function withFormerTexts(scenarios: readonly NamedScenario[]): NamedScenario[][]
 
 export function formerScenarioHashes(scenarios: readonly NamedScenario[]): FormerRunHashes {
   const released = scenarios.map(asReleased);
-  const forms = [scenarios, released, released.map(withoutTexts), ...withFormerTexts(released)];
+  const timed = scenarios.map(withTimedFreeze);
+  const forms = [timed, released, released.map(withoutTexts), ...withFormerTexts(released)];
   return (content, program) => {
     const { adapter } = program as AdaptedProgram;
     // The adapters of the first version had no `examples`.
@@ -40,6 +41,7 @@ export function formerScenarioHashes(scenarios: readonly NamedScenario[]): Forme
     return [
       // Only the hash of the files may have been another.
       runHashOf(content, adapter, scenarios.map(withoutTexts)),
+      runHashOf(content, adapter, timed.map(withoutTexts)),
       ...forms.flatMap((hashed) => adapters.map((one) => runHashOf(content, one, hashed))),
     ];
   };

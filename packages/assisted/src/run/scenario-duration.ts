@@ -27,7 +27,8 @@ export function estimateScenarioMs(
   ms += adapter['ready-after'] ?? 0;
   // Consecutive expectations are awaited together.
   let groupMs = 0;
-  for (const { wait, expect, 'wait-for': condition, within = defaultDeadline } of scenario.steps) {
+  for (const step of scenario.steps) {
+    const { wait, expect, 'wait-for': condition, within = defaultDeadline, probes = 0 } = step;
     const deadlineMs = durationMs(within, timing);
     if (expect !== undefined) {
       const isAwaited = checks[expect].holds === 'once';
@@ -35,6 +36,7 @@ export function estimateScenarioMs(
       continue;
     }
     ms += groupMs + (wait === undefined ? 0 : durationMs(wait, timing));
+    ms += probes * timing.livenessMs;
     ms += condition === undefined ? 0 : deadlineMs * awaitedShare;
     groupMs = 0;
   }

@@ -15,6 +15,7 @@ import { type Result, success } from '@hearsay/common/result';
 import { formatNames } from '@hearsay/grader/history/excerpts';
 import {
   type NodeName,
+  noConnection,
   roleOf,
   type WireEvent,
   type WirePiece,
@@ -23,6 +24,7 @@ import { FakePing } from '@hearsay/grader/program/sandbox/fake-ping';
 import { setupFailure, trySetup } from '@hearsay/grader/program/setup-error';
 import { runnablePerCpu } from '@hearsay/grader/run/host-load';
 import { RunPorts } from '@hearsay/runtime/ports/run-ports';
+import { listSockets } from '@hearsay/runtime/system/socket-table';
 import { classicProgram } from '../adapters/load-adapter.js';
 import { LogReader } from '../adapters/log-reader.js';
 import type { MessageCodec } from '../adapters/message-codec.js';
@@ -290,6 +292,25 @@ export class ScenarioNetwork {
     const running = seeds.filter((name) => this.nodes.get(name)?.isRunning);
     if (running.length === 0 || this.nodes.has(labName)) return;
     if (!(await this.guests.askSeeds(running))) await this.startProbe();
+  }
+
+  /**
+   * Records the connections of peers to their own ports, which pass no proxy. The system also lists
+   * those that were closed in the last minute.
+   */
+  async recordOwnConnections(): Promise<void> {
+    const { proxy } = this;
+    const sockets = await listSockets('tcp');
+    const direct = sockets.filter(({ port }) => proxy.nameOfSocket(port) === undefined);
+    for (const peer of this.options.peers) {
+      if (direct.some(({ remotePort }) => remotePort === proxy.addressOf(peer)?.port))
+        this.options.recorder.add({
+          kind: 'dialed',
+          connection: noConnection,
+          from: peer,
+          to: peer,
+        });
+    }
   }
 
   /**

@@ -15,7 +15,9 @@ export function outcomesOf(
     if (check === undefined || name === undefined) return [];
     const judgement = judgementOf(step, name);
     const { rules, expected }: Check = checks[check];
-    const about = { name, check, rule: (rule ?? rules[0]) as Rule | undefined, points, expected };
+    // The checks of the processes themselves belong to all rules, and so to none in particular.
+    const usualRule = rules.includes('A1') ? undefined : rules[0];
+    const about = { name, check, rule: (rule ?? usualRule) as Rule | undefined, points, expected };
     return judgement === undefined ? [] : { ...judgement, ...about };
   });
 }

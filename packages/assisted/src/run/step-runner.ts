@@ -7,6 +7,7 @@
  */
 
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import type { RunHistory, Timing } from '@hearsay/grader/history/run-history';
 import type { Outcome, ScenarioReport } from '@hearsay/grader/run/outcome';
@@ -16,6 +17,7 @@ import type { Check, CheckParameters } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { exitsOf } from '../judge/projections/exits.js';
 import { projectionsOf } from '../judge/projections/projections.js';
+import { freezeProgress } from './counted-freeze.js';
 import type { EventRecorder } from './event-recorder.js';
 import {
   firstGuest,
@@ -32,6 +34,8 @@ import { withSkippedChecks } from './system-gaps.js';
 /** Checks take processor time, so a slow network is checked less often. */
 const pollIntervalsMs = { shortest: 100, longest: 400 };
 const pollsPerInterval = 10;
+/** A frozen node must go on in time to answer the request that ends its freeze. */
+const freezePollMs = 10;
 
 const allNodes: NodeSelection = [{ role: 'seed' }, { role: 'peer' }, { role: 'guest' }];
 
@@ -70,6 +74,8 @@ export class StepRunner {
   private endMs: number;
   /** When the last action finished; deadlines count from there. */
   private lastActionMs: number;
+  /** Checks look at the events from here on. A counted freeze is a part of what they judge. */
+  private sinceMs: number;
   /** Why the scenario was aborted. */
   private stepError: StepError | undefined;
 
@@ -86,6 +92,7 @@ export class StepRunner {
     const shareMs = Math.min(timing.gossipMs, timing.livenessMs) / pollsPerInterval;
     this.pollIntervalMs = Math.max(shortest, Math.min(shareMs, longest));
     this.lastActionMs = recorder.nowMs;
+    this.sinceMs = recorder.nowMs;
     this.endMs = recorder.nowMs + this.limitMs;
   }
 
@@ -128,9 +135,9 @@ export class StepRunner {
 
   private expectationOf(step: Step, name: CheckName): PendingExpectation {
     const { about, count, text, within = defaultDeadline } = step;
-    const sinceMs = this.lastActionMs;
+    const { sinceMs, lastActionMs } = this;
     const question = { about: about && this.names(about), sinceMs, count, text };
-    const deadlineMs = sinceMs + durationMs(within, this.timing);
+    const deadlineMs = lastActionMs + durationMs(within, this.timing);
     const index = this.scenario.steps.indexOf(step);
     return { step: index, check: name, question, fromMs: this.recorder.nowMs, deadlineMs };
   }
@@ -168,6 +175,8 @@ export class StepRunner {
 
   private async judgePermanentExpectations(): Promise<void> {
     if (this.permanentExpectations.some(needsSeedLists)) await this.askSeeds();
+    if (this.permanentExpectations.some((one) => checkOf(one).needsOwnConnections))
+      await this.network.recordOwnConnections();
     const history = this.recorder.history(this.network, true);
     for (const one of this.permanentExpectations) {
       const judgement = checkOf(one).judge(history, one.question);
@@ -217,6 +226,7 @@ export class StepRunner {
       if (this.endsScenario(error)) this.stepError = error;
     }
     this.lastActionMs = this.recorder.nowMs;
+    this.sinceMs = step.probes === undefined ? this.lastActionMs : beganMs;
   }
 
   /** Stops waiting at the time limit or on an interruption. Closing the network ends the action. */
@@ -244,7 +254,7 @@ export class StepRunner {
     if (step.say) return network.typeLine(this.names(step.at ?? firstPeer), step.say);
     if (step.fetch) return network.fetch(this.names(step.at ?? firstPeer), step.fetch);
     if (step.kill) return network.signal(names(step.kill), 'kill');
-    if (step.stop) return network.signal(names(step.stop), 'suspend');
+    if (step.stop) return this.freeze(names(step.stop), step.probes);
     if (step.continue) return network.signal(names(step.continue), 'resume');
     const pair = step.cut ?? step.between;
     const groups = [names(pair?.[0]), names(pair?.[1])] as const;
@@ -262,6 +272,21 @@ export class StepRunner {
       about: this.names(step.about ?? []),
       file: step.file,
     });
+  }
+
+  private async freeze(names: readonly NodeName[], probes: number | undefined): Promise<void> {
+    await this.network.signal(names, 'suspend');
+    if (probes !== undefined) await Promise.all(names.map((name) => this.resume(name, probes)));
+  }
+
+  private async resume(name: NodeName, probes: number): Promise<void> {
+    const progress = () => freezeProgress(this.recorder.history(this.network), name, probes);
+    while (!this.isOver && !progress().isOver) await this.pause(freezePollMs);
+    if (this.isOver) return;
+    const { rounds } = progress();
+    await this.network.signal([name], 'resume');
+    const requests = pluralize(rounds, 'unanswered liveness request');
+    if (rounds < probes) this.notes.push(`${name} was resumed after ${requests}, not ${probes}`);
   }
 
   private async waitFor(step: Step, name: CheckName): Promise<void> {

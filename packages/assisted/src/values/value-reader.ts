@@ -84,6 +84,7 @@ export class ValueReader {
     if (['started', 'ended', 'stopped', 'continued'].includes(event.kind)) this.changes.push(event);
     if (event.kind !== 'said' || event.connection === noConnection) return false;
     const { message } = event;
+    if (message.kind === 'extension') return false;
     const sample = this.samplesWith(event);
     if (sample.length < sampleMax) sample.push(event);
     if (message.kind === 'gossip') {

@@ -125,12 +125,12 @@ describe('a seed that obeys a false report (A12)', () => {
     return builder.log('seed 1', 'removed', { about: 'peer 2' }).requestList('seed 1', 'peer 1');
   }
 
-  test('keeps its points, and the peer loses its own', () => {
+  test('loses no points, and the peer loses its own', () => {
     const checks = ['living-stay-listed', 'listed', 'not-reported'] as const;
     const verdicts = checks.map((one) =>
       obeyed('peer 2', 'peer 1').verdict(one, { about: ['peer 2'] }),
     );
-    expect(verdicts).toEqual(['pass', 'pass', 'fail']);
+    expect(verdicts).toEqual(['pass', 'unknown', 'fail']);
   });
 
   test('keeps its points if the report has no port, and the peer still loses its own', () => {

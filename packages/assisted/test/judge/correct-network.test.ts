@@ -2,6 +2,7 @@
 
 import type { RunEvent } from '@hearsay/grader/history/run-event';
 import type { RunHistory } from '@hearsay/grader/history/run-history';
+import type { CheckResult } from '@hearsay/grader/run/verdict';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CheckName, checkNames, checks } from '../../src/judge/check-registry.js';
@@ -23,10 +24,17 @@ function verdicts(history: RunHistory, sinceMs = 0): Record<string, string> {
   );
 }
 
+/** A frozen victim is alive and rightly reported, so `not-reported` asks about the other peers. */
+function judgeCorrect(history: RunHistory, name: CheckName): CheckResult {
+  const isFrozen = name === 'not-reported' && history.events.some(({ kind }) => kind === 'stopped');
+  const others = history.nodes.filter((node) => node.role === 'peer' && node.name !== 'peer 1');
+  return judgeHistory(history, name, isFrozen ? { about: others.map((node) => node.name) } : {});
+}
+
 /** The nodes and the failures they are blamed for; empty if there are none. */
 function failures(history: RunHistory): string[] {
   return checkedNames.flatMap((name) => {
-    const { verdict, saw } = judgeHistory(history, name);
+    const { verdict, saw } = judgeCorrect(history, name);
     return verdict === 'fail' ? [`${name}: ${saw}`] : [];
   });
 }
@@ -88,7 +96,7 @@ describe('a network of correct programs', () => {
         const prefix = { ...history, events, nowMs, over: false };
         const broken = checkedNames.filter(
           (name) =>
-            checks[name].holds === 'always' && judgeHistory(prefix, name).verdict === 'fail',
+            checks[name].holds === 'always' && judgeCorrect(prefix, name).verdict === 'fail',
         );
         expect(broken).toEqual([]);
       }),

@@ -77,12 +77,63 @@ describe('A11: a frozen neighbor', () => {
   test('may miss its last rounds without a request, if the peer has closed the connection', () => {
     const run = new Probing().freeze().rounds(1, false);
     run.wait(2_000).hangUp(run.link, 'peer 1', 'peer 2');
-    expect(run.reportAfter(2 * livenessMs).verdict(misses)).toBe('pass');
+    expect(run.reportAfter(3 * livenessMs - 2_000).verdict(misses)).toBe('pass');
   });
 
-  test('that is never reported costs only the points for the report', () => {
-    const run = new Probing().freeze().rounds(7, false);
-    expect([run.verdict(misses), run.verdict('reports-dead')]).toEqual(['pass', 'fail']);
+  test('has an open count if the last round may have failed unseen, at the time of the report', () => {
+    const run = new Probing().freeze().rounds(1, false);
+    run.wait(2_000).hangUp(run.link, 'peer 1', 'peer 2');
+    expect(run.reportAfter(2 * livenessMs - 2_000).judge(misses)).toMatchObject({
+      verdict: 'unknown',
+      saw: expect.stringContaining('does not show whether it had missed 2 or 3 requests'),
+    });
+  });
+
+  test('has missed one round if it gets a second request over a new connection', () => {
+    const verdicts = [2, 3, 4].map((count) => {
+      const run = new Probing().freeze().rounds(count, false);
+      run.wait(5).send('peer 1', 'peer 2', { kind: 'liveness-request' });
+      return run.reportAfter(livenessMs).verdict(misses);
+    });
+    expect(verdicts).toEqual(['fail', 'pass', 'fail']);
+  });
+
+  test('is not excused by a message that the peer has also sent before the death', () => {
+    const run = new Probing().send('peer 1', 'peer 3', { kind: 'chatter' });
+    run.freeze().rounds(4, false).send('peer 1', 'peer 3', { kind: 'chatter' });
+    expect(run.reportAfter(3_000).verdict(misses)).toBe('fail');
+  });
+
+  test('that is never reported has missed too many requests, and a grade counts them elsewhere', () => {
+    const run = new Probing().freeze().rounds(7, false).wait(1_000);
+    expect(run.judge(misses)).toMatchObject({
+      verdict: 'fail',
+      saw: 'peer 1 has not reported peer 2 after 7 rounds of unanswered requests',
+      isUncounted: true,
+    });
+    expect(run.verdict('reports-dead')).toBe('fail');
+  });
+
+  test('that is not reported yet shows no count', () => {
+    expect(new Probing().freeze().rounds(2, false).verdict(misses)).toBe('unknown');
+  });
+
+  test.each([
+    [50, 'unknown'],
+    [5_000, 'fail'],
+  ])('that is resumed %d ms after the third request, and reported, is %s', (ms, verdict) => {
+    const run = new Probing().freeze().rounds(3, false).wait(ms);
+    run.add({ kind: 'continued', node: 'peer 2' }).reportAfter(200);
+    expect(run.verdict('not-reported')).toBe(verdict);
+  });
+
+  test.each([
+    [3, 'unknown'],
+    [4, 'fail'],
+  ])('that is resumed in round %d without a report leaves `reports-dead` %s', (count, verdict) => {
+    const run = new Probing().freeze().rounds(count, false);
+    run.add({ kind: 'continued', node: 'peer 2' }).wait(livenessMs);
+    expect(run.verdict('reports-dead', { about: ['peer 2'] })).toBe(verdict);
   });
 
   test('must not be reported after two misses, however long it was frozen', () => {
@@ -98,18 +149,17 @@ describe('A11: a killed neighbor', () => {
   test.each([
     [200, 'fail'],
     [2 * livenessMs - 100, 'fail'],
-    [3 * livenessMs - 100, 'pass'],
-  ])(
-    'that is reported %d ms after its death is a %s, also with doubled requests',
-    (ms, verdict) => {
-      const run = new Probing('twice').rounds(1, true).wait(100).kill('peer 2');
-      expect(run.reportAfter(ms).verdict(misses)).toBe(verdict);
-    },
-  );
+    [3 * livenessMs - 100, 'unknown'],
+    [4 * livenessMs - 100, 'pass'],
+    [5 * livenessMs - 100, 'unknown'],
+  ])('that is reported %d ms after its death is %s, also with doubled requests', (ms, verdict) => {
+    const run = new Probing('twice').rounds(1, true).wait(100).kill('peer 2');
+    expect(run.reportAfter(ms).verdict(misses)).toBe(verdict);
+  });
 
   test('may be reported sooner by peers that ask more often than their adapter says', () => {
     const run = new Probing().rounds(3, true, 3_000).wait(1_000).kill('peer 2');
-    expect(run.reportAfter(8_000).verdict(misses)).toBe('pass');
+    expect(run.reportAfter(11_000).verdict(misses)).toBe('pass');
   });
 
   test.each(['peer 2', undefined])(
@@ -119,7 +169,7 @@ describe('A11: a killed neighbor', () => {
       run.register('peer 1', 'seed 1');
       run.hangUp(run.link, 'peer 2', 'peer 1').report('peer 1', 'seed 1', dead);
       const sinceMs = run.wait(1_500).kill('peer 2').nowMs;
-      run.wait(9_000);
+      run.wait(livenessMs);
       const checks = ['reports-dead', 'reports-to-all-its-seeds', 'reports-once', misses] as const;
       const verdicts = checks.map((check) => run.verdict(check, { sinceMs }));
       expect(verdicts).toEqual(['pass', 'pass', 'pass', 'fail']);
@@ -134,11 +184,12 @@ describe('A11: a killed neighbor', () => {
 });
 
 test('A10: the measured interval must be 13 seconds, whatever the adapter says', () => {
-  const verdicts = [12_000, 13_000, 13_500, 14_000].map((ms) =>
+  const verdicts = [6_500, 12_000, 13_000, 13_500, 14_000].map((ms) =>
     new Probing('twice').rounds(4, true, ms).verdict('liveness-interval', { count: 3 }),
   );
-  expect(verdicts).toEqual(['fail', 'pass', 'pass', 'fail']);
-  expect(new Probing().rounds(1, true).verdict('liveness-interval', { count: 3 })).toBe('unknown');
+  expect(verdicts).toEqual(['fail', 'fail', 'pass', 'pass', 'fail']);
+  const silent = new Probing().rounds(1, true).wait(5 * livenessMs);
+  expect(silent.verdict('liveness-interval')).toBe('unknown');
 });
 
 test('A7: the gossip interval must be 5 seconds', () => {

@@ -99,7 +99,7 @@ describe('what may be given', () => {
   const rare = 'large-answers-rare';
   expectVerdict(rare, 'fail', 'two large answers are sent at once', twice(10, false));
   expectVerdict(rare, 'pass', 'two large answers are a second apart', twice(1_000, false));
-  expectVerdict(rare, 'pass', 'the first of two large answers arrived late', twice(600, false));
+  expectVerdict(rare, 'unknown', 'the first of two large answers may be late', twice(600, false));
   expectVerdict(rare, 'unknown', "the client's address is verified", twice(10, true));
 });
 

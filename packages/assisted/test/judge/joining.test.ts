@@ -47,7 +47,7 @@ describe('A3: seeds', () => {
       builder.start().hangUp(builder.register('peer 1', 'seed 1'), 'peer 1', 'seed 1').wait(5_000);
     },
   );
-  expectVerdict(keeps, 'pass', 'the seed closes the connection first', (builder) => {
+  expectVerdict(keeps, 'unknown', 'the seed closes the connection first', (builder) => {
     const connection = builder.start().register('peer 1', 'seed 1');
     builder
       .hangUp(connection, 'seed 1', 'peer 1')

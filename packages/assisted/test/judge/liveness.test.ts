@@ -238,7 +238,7 @@ describe('A11: dead nodes', () => {
       .wait(3_000)
       .report('peer 1', 'seed 1', 'peer 3'),
   );
-  expectVerdict(living, 'pass', 'the node was suspended for three requests', (builder) =>
+  expectVerdict(living, 'fail', 'the node was suspended for three requests', (builder) =>
     builder
       .start()
       .wait(20_000)
@@ -246,7 +246,7 @@ describe('A11: dead nodes', () => {
       .wait(6_500)
       .report('peer 1', 'seed 1', 'peer 3'),
   );
-  expectVerdict(living, 'pass', 'the connection between them was cut', (builder) =>
+  expectVerdict(living, 'fail', 'the connection between them was cut', (builder) =>
     builder
       .start()
       .wait(20_000)

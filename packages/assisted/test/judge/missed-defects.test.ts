@@ -56,7 +56,7 @@ describe('a death that is reported again and again (A11)', () => {
     report(builder, 1);
     for (const seed of ['seed 2', 'seed 3']) builder.report('peer 1', seed, 'peer 2');
   });
-  expectVerdict(once, 'pass', 'the seed was away in between', (builder) => {
+  expectVerdict(once, 'unknown', 'the seed was away in between', (builder) => {
     report(builder, 2).kill('seed 1').start('seed 1');
     builder.report('peer 1', 'seed 1', 'peer 2').report('peer 1', 'seed 1', 'peer 2');
   });
@@ -172,7 +172,7 @@ describe('a seed that hangs up (A3)', () => {
   expectVerdict(seeds, 'fail', 'it closes the connection after the list', (builder) =>
     hangUp(builder).wait(5_000),
   );
-  expectVerdict(seeds, 'pass', 'the peer closes it first', (builder) => {
+  expectVerdict(seeds, 'unknown', 'the peer closes it first', (builder) => {
     const connection = builder.start().register('peer 1', 'seed 1');
     builder.hangUp(connection, 'peer 1', 'seed 1').wait(5_000);
   });
@@ -187,7 +187,7 @@ describe('a seed that hangs up (A3)', () => {
   });
   expectVerdict(seeds, 'unknown', 'no peer has registered', (builder) => builder.start());
 
-  expectVerdict('keeps-seed-connections', 'pass', 'seeds hang up on a peer', (builder) => {
+  expectVerdict('keeps-seed-connections', 'unknown', 'seeds hang up on a peer', (builder) => {
     hangUp(builder);
     // It registers again, and then gives up.
     const again = builder.register('peer 1', 'seed 1');

@@ -169,7 +169,7 @@ describe('a list with the asker first', () => {
   };
   expectVerdict(
     'gossip-after-connecting',
-    'pass',
+    'unknown',
     'the list has only the asker, so it need not wait',
     (builder) => {
       join(builder, 'peer 1').log('peer 1', 'made', { id }).wait(5_000).connect('peer 2', 'peer 1');

@@ -118,7 +118,7 @@ describe('a second witness', () => {
     builder.report('peer 2', 'seed 1', 'peer 1').requestList('seed 1');
     expect(builder.judge('listed', { about: ['peer 1'] })).toMatchObject({
       verdict: 'unknown',
-      saw: 'peer 2 reported peer 1 as dead after its restart; peer 1 is on 0 of 1 list',
+      saw: 'peer 2 reported peer 1 as dead, which the seeds may obey; peer 1 is on 0 of 1 list',
     });
   });
 });

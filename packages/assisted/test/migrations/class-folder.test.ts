@@ -139,9 +139,10 @@ test('a grading stays valid when the texts of its scenarios are reworded', async
   const first = await upgraded(options);
   if (!first.runnable.ok) throw new Error('it cannot be run');
   const earlierRunHashes = await formerHashesIn(folder, scenarios);
-  // Today's scenarios, and the released ones with today's texts, the former texts and no texts.
+  // The scenarios of 0.4.0, and those of 0.1.2 with today's texts, the former texts and no texts.
   // Each form goes with the adapter as both earlier versions parsed it.
-  expect(new Set(earlierRunHashes).size).toBe(4 * 2);
+  // One more hash has the scenarios of 0.4.0 without texts.
+  expect(new Set(earlierRunHashes).size).toBe(4 * 2 + 1);
   for (const runHash of earlierRunHashes) {
     saveGrading(first.reportFolder, { runHash, trouble: null });
     expect((await upgraded(options)).saved).toMatchObject({ trouble: null });
@@ -168,5 +169,27 @@ test.each(['graph', 'files'])(
       const [hashWithTexts] = await hashesIn(released, idOf);
       expect(await hashesIn(projectFolder, idOf)).toContain(hashWithTexts);
     }
+  },
+);
+
+test.each(['2024', '2025', '2026'])(
+  'a class that 0.4.0 has graded by %s keeps its marks',
+  async (name) => {
+    const released = folderWith();
+    const archive = join(projectFolder, 'test/released/files/716650ef/shipped.tar.gz');
+    execFileSync('tar', ['-xzf', archive, '-C', released]);
+    const folder = folderWith({ 'Kim/seed.py': 'x', 'Kim/peer.py': 'x' });
+    const upgradedBy = (root: string) => {
+      const rubric = loadRubric(join(root, `rubrics/${name}.yaml`));
+      if (!rubric.ok) throw new Error('the rubric cannot be read');
+      return upgraded({ folder, out: join(folder, 'out'), ...byScenarios(rubric.value.scenarios) });
+    };
+    const { runnable, reportFolder } = await upgradedBy(released);
+    if (!runnable.ok) throw new Error('it cannot be run');
+    const graded = { tookMs: 1, weightHash: 'x', row: rowOf(sampleGrade()) };
+    saveGrading(reportFolder, { runHash: runnable.value.runHash, trouble: null, graded });
+    const today = await upgradedBy(projectFolder);
+    expect(today.saved?.runHash).not.toBe(runnable.value.runHash);
+    expect(today.saved?.graded).toEqual(graded);
   },
 );

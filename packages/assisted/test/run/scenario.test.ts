@@ -8,6 +8,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
 import { scratchFile } from '../../../../test/kit/folders.js';
 import { durationMs, parseDuration } from '../../src/adapters/duration.js';
+import { unsure } from '../../src/judge/check-helpers.js';
 import {
   loadScenario,
   loadScenarios,
@@ -15,6 +16,7 @@ import {
 } from '../../src/run/scenario/load-scenarios.js';
 import { nodeNamesOf, parseNodeSelection } from '../../src/run/scenario/node-selection.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
+import { outcomesOf } from '../../src/run/scenario-outcomes.js';
 
 const timing = { gossipMs: 5_000, gossipCount: 10, livenessMs: 13_000, strikes: 3 };
 
@@ -82,7 +84,7 @@ test.each([
     '4:5: peers join through seeds here',
   ],
   ['a missing node', '  - kill: peer 6\n', '3:5: there is no peer 6'],
-  ['an expectation without a rule', '  - expect: removed\n', '3:5: add the rule that it tests'],
+  ['probes for a killed node', '  - kill: peer 1\n    probes: 2\n', '4:5: `probes` has no effect'],
   [
     'a rule that it does not show',
     '  - expect: removed\n    rule: A7\n',
@@ -291,4 +293,12 @@ test('no duration is too long for a timer', () => {
   const longest = parseDuration('1440m + 1000 liveness + 1000 gossip');
   const daily = { ...timing, livenessMs: 86_400_000, gossipMs: 86_400_000 };
   expect(longest && durationMs(longest, daily)).toBeLessThan(2 ** 31);
+});
+
+test('an expectation without a rule gets that of its check, if it has one of its own', () => {
+  const steps = '[{ start: everything }, { expect: removed }, { expect: keeps-running }]';
+  const loaded = parseScenario('a.yaml', `title: A\nsteps: ${steps}\n`);
+  if (!loaded.ok) throw new Error(loaded.error[0]?.fix);
+  const outcomes = outcomesOf(loaded.value.scenario, () => unsure('it has not run'));
+  expect(outcomes.map(({ rule }) => rule)).toEqual(['A12', undefined]);
 });

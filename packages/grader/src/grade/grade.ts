@@ -86,11 +86,8 @@ export function gradeOf(
   const all = reports.flatMap(({ id, outcomes }) =>
     outcomes.map((one) => ({ ...one, scenario: id })),
   );
-  // If a seed did not understand the lab's report, that of a real peer shows what it does.
-  const removal = all.find(({ check, verdict }) => check === 'removed' && verdict === 'pass');
   for (const one of all) {
-    const isReplaced = one.check === 'removed' && one.verdict === 'unknown';
-    const outcome = (isReplaced && removal) || (hasGossiped ? unlessOnlySlow(one) : one);
+    const outcome = shownElsewhere(one, all) ?? (hasGossiped ? unlessOnlySlow(one) : one);
     outcomesByReference.set(`${one.scenario}/${one.name}`, outcome);
   }
   chargeCrashesOnce(rubric, outcomesByReference);
@@ -148,6 +145,22 @@ export function isInapplicable({
     unmet.length > 0 &&
     unmet.every(({ verdict, isNotApplicable }) => verdict === 'unknown' && isNotApplicable)
   );
+}
+
+/**
+ * The outcome that replaces one whose scenario could not show the rule. If a seed did not
+ * understand the grader's report, that of a real peer shows what it does. The misses before a
+ * report may be countable only for a frozen node, or only for a killed one. That no report came
+ * costs other points.
+ */
+function shownElsewhere(
+  outcome: ItemOutcome,
+  all: readonly ItemOutcome[],
+): ItemOutcome | undefined {
+  const { check, verdict, isUncounted } = outcome;
+  const shown = all.find((other) => other.check === check && other.verdict === 'pass');
+  if (isUncounted) return shown ?? { ...outcome, verdict: 'unknown' };
+  return check === 'removed' && verdict === 'unknown' ? shown : undefined;
 }
 
 function showsGossip({ evidence }: Outcome): boolean {

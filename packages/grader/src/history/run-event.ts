@@ -104,6 +104,14 @@ export type WireMessage =
       readonly lacks: 'its time' | 'its reporter' | undefined;
     }
   | FileMessageSummary
+  /** A message of Hearsay's own beyond the assignment, such as one of repair. */
+  | {
+      readonly kind: 'extension';
+      /** The beginnings of the hashes of the gossip messages that it requests. */
+      readonly wanted?: readonly string[];
+      /** It asks a witness about a suspect. */
+      readonly isInquiry?: true;
+    }
   /** Its values show that it is none of these, such as a question for a peer's degree. */
   | { readonly kind: 'chatter' }
   /** No template matches, and its values do not show what it is. */

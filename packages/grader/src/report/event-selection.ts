@@ -7,7 +7,7 @@ const ranks: readonly (readonly string[])[] = [
   ['dead-node', 'logged removed'],
   ['register', 'connect', 'refused', 'unreachable'],
   ['registered', 'list-request', 'list', 'accepted'],
-  ['listening', 'dialed', 'hung-up', 'files', 'chatter', 'other', 'logged'],
+  ['listening', 'dialed', 'hung-up', 'files', 'extension', 'chatter', 'other', 'logged'],
   ['gossip', 'liveness-request', 'liveness-reply', 'load', 'pinged', 'logged other'],
 ];
 

@@ -38,6 +38,11 @@ const turnsPerAnswer = 5;
 /** Above this, a second run is worth its time. */
 const heldUpMax = 0.25;
 
+/** A longer delay makes a run overloaded. */
+export function shortestDeadlineOf({ gossipMs, livenessMs }: Timing): number {
+  return Math.min(gossipMs, livenessMs, responseTimeMs);
+}
+
 export class HostLoadMeter {
   private readonly eventLoopDelay = monitorEventLoopDelay({ resolution: lagResolutionMs });
 
@@ -46,7 +51,7 @@ export class HostLoadMeter {
   }
 
   /** @param events include the processor load of the nodes. */
-  async finish(events: readonly RunEvent[], { gossipMs, livenessMs }: Timing): Promise<HostLoad> {
+  async finish(events: readonly RunEvent[], timing: Timing): Promise<HostLoad> {
     // After the event loop was blocked, all timers are due at once, and that of the histogram may
     // come last.
     await turn();
@@ -54,7 +59,7 @@ export class HostLoadMeter {
     const loads = events.filter((event) => event.kind === 'load');
     const longest = (msOf: (load: CpuLoad) => number) =>
       loads.reduce((ms, load) => Math.max(ms, msOf(load)), 0);
-    const deadlineMs = Math.min(gossipMs, livenessMs, responseTimeMs);
+    const deadlineMs = shortestDeadlineOf(timing);
     return {
       // The histogram contains whole intervals, in nanoseconds.
       lagMs: Math.max(0, Math.round(this.eventLoopDelay.max / 1e6 - lagResolutionMs)),

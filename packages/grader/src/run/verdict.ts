@@ -23,6 +23,8 @@ export interface CheckResult {
   readonly isCrash?: boolean;
   /** It failed because the peers had not begun to talk, which they may do in a longer scenario. */
   readonly isIdle?: boolean;
+  /** This run gave no exact count of the misses before a report. A grade uses one that did. */
+  readonly isUncounted?: boolean;
   /** Why the lab does not trust the failure that it saw, and leaves the verdict open. */
   readonly doubt?: string;
 }

@@ -6,7 +6,7 @@ import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { FileMessageSummary } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { allMustPass, failed, passed } from '../check-helpers.js';
+import { allMustPass, failed, held, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, invariantCheck } from '../check-kinds.js';
 import type { FileExchange, SentFileMessage } from '../projections/file-exchanges.js';
 import type { Run } from '../run.js';
@@ -16,11 +16,10 @@ import type { Run } from '../run.js';
  * victim.
  */
 const unverifiedAnswerBytesMax = 1_200;
-/**
- * The interval between two larger answers should be a second, but on a busy machine the first may
- * arrive late.
- */
-const largeAnswerIntervalMs = 500;
+/** Two larger answers should be a second apart, less the jitter of their way. */
+const largeAnswerIntervalMs = 900;
+/** On a busy machine the first of them may arrive late, so only a shorter interval fails. */
+const largeAnswerIntervalMsMin = 500;
 
 const asked = { about: 'the peers that are asked (default: all)' };
 
@@ -111,7 +110,9 @@ const searchesPassedOn = eventualCheck({
       if (run.files.providersOf(file).includes(to)) return [];
       const forwarded = searchesOf(run).find((one) => one.from === to && one.message.file === file);
       if (forwarded) return passed(`${to} forwarded the search for ${file}`, forwarded);
-      if (answer) return passed(`${to} knew who has ${file}`, answer);
+      const [provider = ''] = answer?.message.peers ?? [];
+      if (answer && run.files.providersOf(file).includes(provider))
+        return passed(`${to} knew that ${provider} has ${file}`, answer);
       return failed(`${to} does not have ${file} and did not forward the search`, request);
     });
     return allMustPass(results, 'no guest has searched for a file at a peer without it');
@@ -147,8 +148,8 @@ const searchesPassOnce = invariantCheck({
       const saw = `${from} forwarded a search for ${message.file} to ${to} ${times}`;
       return failed(saw, ...copies);
     });
-    const passMessage = routes.size > 0 ? 'each search was forwarded once on each way' : undefined;
-    return { violations, passMessage, unknownMessage: 'no search was forwarded' };
+    const once = held('each search was forwarded once on each way', [...routes.values()].flat());
+    return { results: [...violations, ...once], unknownMessage: 'no search was forwarded' };
   },
 });
 
@@ -177,9 +178,13 @@ const onlySharedGiven = invariantCheck({
       const sent = answers.find(({ message }) => (message.contentsBytes ?? 0) > 0);
       return sent ? failed(`${request.to} sent ${request.message.file}`, sent, request) : [];
     });
-    const passMessage = attempts.length > 0 ? 'no other file was sent' : undefined;
+    const requests = attempts.map(({ request }) => request);
+    const results = [
+      ...violations,
+      ...held('no file outside the shared folder was sent', requests),
+    ];
     const unknownMessage = 'no guest has requested a file outside the shared folder';
-    return { violations, passMessage, unknownMessage };
+    return { results, unknownMessage };
   },
 });
 
@@ -199,21 +204,36 @@ const largeAnswersRare = invariantCheck({
   takes: { about: 'the peers that answer (default: all)' },
   inspect(run) {
     const nodes = run.checked('peer');
-    const last = new Map<string, SentFileMessage>();
-    for (const answer of run.files.answers) {
-      const { from, to, message, atMs } = answer;
-      if (!nodes.includes(from) || message.datagramBytes <= unverifiedAnswerBytesMax) continue;
-      if (hasProvenAddress(run, answer)) continue;
-      const before = last.get(`${from} ${to}`);
-      last.set(`${from} ${to}`, answer);
-      if (before === undefined || atMs - before.atMs >= largeAnswerIntervalMs) continue;
-      const after = `${formatSeconds(atMs - before.atMs)} after another large answer`;
-      return failed(`${from} sent ${to} ${message.datagramBytes} bytes, ${after}`, answer, before);
-    }
-    const passMessage = last.size > 0 ? 'large answers were at least a second apart' : undefined;
-    return { violations: [], passMessage, unknownMessage: 'no peer has sent a large answer' };
+    const large = run.files.answers.filter(
+      (answer) =>
+        nodes.includes(answer.from) &&
+        answer.message.datagramBytes > unverifiedAnswerBytesMax &&
+        !hasProvenAddress(run, answer),
+    );
+    const routes = Map.groupBy(large, ({ from, to }) => `${from} ${to}`);
+    const results = [...routes.values()].flatMap((answers) => judgeLargeAnswers(run, answers));
+    return { results, unknownMessage: 'no peer had reason to send large answers in a row' };
   },
 });
+
+/** @param answers those of one peer to one address. A single request puts no limit to the test. */
+function judgeLargeAnswers(run: Run, answers: readonly SentFileMessage[]): CheckResult[] {
+  const { from, to } = answers[0] as SentFileMessage;
+  const hasty = answers.slice(1).flatMap((answer, index) => {
+    const before = answers[index] as SentFileMessage;
+    const apartMs = answer.atMs - before.atMs;
+    if (apartMs >= largeAnswerIntervalMs) return [];
+    const bytes = `${answer.message.datagramBytes} bytes`;
+    const saw = `${from} sent ${to} ${bytes}, ${formatSeconds(apartMs)} after another large answer`;
+    return (apartMs < largeAnswerIntervalMsMin ? failed : unsure)(saw, answer, before);
+  });
+  const requests = run.files.all.filter(
+    ({ request }) => request.from === to && request.to === from,
+  );
+  const sent = `${from} sent ${to} ${pluralize(answers.length, 'large answer')}`;
+  const saw = `${sent} for ${pluralize(requests.length, 'request')}, at most one a second`;
+  return [...hasty, ...held(saw, requests.length > 1 || answers.length > 1 ? answers : [])];
+}
 
 export const fileRequestChecks = {
   'pings-answered': pingsAnswered,

@@ -9,7 +9,7 @@ import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import { type Check, evidenceMax } from '../check.js';
-import { allMustPass, failed, notApplicable, omitted } from '../check-helpers.js';
+import { allMustPass, failed, held, notApplicable, omitted } from '../check-helpers.js';
 import { type Inspection, invariantCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, mayBeCoAuthor, messagesIndistinct } from '../projections/message-delivery.js';
@@ -41,7 +41,7 @@ function inspectMessages(
   if (unobservable !== undefined) return unobservable;
   const peers = run.checked('peer');
   const violations: CheckResult[] = [];
-  let forwardedCount = 0;
+  const forwarded: MessageCopy[] = [];
   for (const trace of run.traces.all) {
     const { id, first, authors, copies } = trace;
     if (copies.length === 0 || run.floods.overlap(first.atMs, first.atMs)) continue;
@@ -49,13 +49,12 @@ function inspectMessages(
     if (!isAmbiguous(id) && authorsOf(run, trace).length !== 1) continue;
     const certain = peers.filter((peer) => !mayBeCoAuthor(run, trace, peer));
     violations.push(...certain.flatMap((peer) => violationsOf(trace, peer) ?? []));
-    if (copies.some(({ from }) => certain.includes(from) && !authors.has(from)))
-      forwardedCount += 1;
+    const forward = copies.find(({ from }) => certain.includes(from) && !authors.has(from));
+    if (forward !== undefined) forwarded.push(forward);
   }
-  const count = pluralize(forwardedCount, 'forwarded message');
+  const count = pluralize(forwarded.length, 'forwarded message');
   return {
-    violations,
-    passMessage: forwardedCount > 0 ? `this held for ${count}` : undefined,
+    results: [...violations, ...held(`this held for ${count}`, forwarded)],
     unknownMessage: 'for no message is it certain that a peer forwarded it',
     missing: missingGossip(run) ?? missingForwarding(run),
   };
@@ -129,7 +128,7 @@ const notBackToSender = invariantCheck({
     const isMutual = (one: NodeName, other: NodeName): boolean =>
       run.neighbors.of(one, other).length > 0 && run.neighbors.of(other, one).length > 0;
     const isOneWay = !run.peers.some((one) => run.allPeers.some((other) => isMutual(one, other)));
-    return isOneWay && 'passMessage' in found && found.passMessage !== undefined
+    return isOneWay && 'results' in found && found.results.length > 0
       ? notApplicable('each link carries messages in one direction only')
       : found;
   },
@@ -151,6 +150,7 @@ function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckResult | 
   const returned = copies.filter(
     (copy) =>
       copy.from === peer &&
+      !run.traces.wasRequested(copy) &&
       !run.dials.areParallel(copy.connection, sources.get(copy.to)?.connection ?? 0) &&
       sources.has(copy.to) &&
       isFirstForwarding(trace, copy, sources),
@@ -204,11 +204,13 @@ const oncePerLink = invariantCheck({
         const route = `${to} ${text}`;
         const earlier = latest.get(route);
         latest.set(route, copy);
-        // After a restart or a cut the first copy may have been lost or forgotten.
+        // After a restart or a cut the first copy may have been lost or forgotten, and a neighbor
+        // that requests the message lacks it.
         const isSame =
           earlier !== undefined &&
           run.couldTalk(from, to, earlier.atMs, atMs) &&
           !earlier.lost &&
+          !run.traces.wasRequested(copy) &&
           !run.dials.areParallel(earlier.connection, copy.connection);
         return isSame ? failed(`${from} sent the same message to ${to} twice`, copy, earlier) : [];
       });

@@ -100,7 +100,7 @@ function judgeMissing(
         .flatMap((one) => run.availability.downtimesIn(one, fromMs, toMs))
         .some(
           (down) => down.event.kind !== 'started' && (down.fromMs >= fromMs || down.toMs <= toMs),
-        ) && !run.cuts.affected(undefined, fromMs, toMs);
+        ) && !run.cuts.affectedGossip(undefined, fromMs, toMs);
     if (settled.length === 0 || !isCalm) continue;
     const what = `a message that ${formatNames(authors)} made at ${formatSeconds(madeMs)}`;
     return failed(`${what} did not reach ${formatNames(settled)}`, trace.first);
@@ -117,31 +117,31 @@ function judgeArrivals(
   deliveries: readonly MessageDelivery[],
 ): CheckResult {
   const { count = 1, sinceMs } = run;
-  const own = deliveries.filter(
-    ({ authors, expectedReceivers }) => authors.includes(peer) && expectedReceivers.length > 0,
-  );
-  const complete = own.filter(
-    ({ missingReceivers, unclearReceivers }) =>
-      missingReceivers.length + unclearReceivers.length === 0,
-  );
-  const others = deliveries.filter(({ expectedReceivers }) => expectedReceivers.includes(peer));
-  const received = others.find(({ missingReceivers }) => !missingReceivers.includes(peer));
-  const saw = `${pluralize(complete.length, 'message')} of ${peer} reached all peers`;
+  const own = deliveries.filter(({ authors }) => authors.includes(peer));
+  const due = own.filter(({ expectedReceivers }) => expectedReceivers.length > 0);
+  const complete = own.filter(({ isEverywhere }) => isEverywhere);
+  const saw = `${pluralize(complete.length, 'message')} of ${peer} reached all other live peers`;
   const events = complete.map(({ trace }) => trace.first);
   const { gossipCount } = run.timing;
   const isDone = gossipCount > 0 && generatedMessages(run, peer).length >= gossipCount;
-  if (
-    complete.length >= count ||
-    (isDone && complete.length > 0 && complete.length === own.length)
-  ) {
-    if (received !== undefined || others.length === 0) return passed(saw, ...events);
-    return failed(`${saw}, but no message of another peer reached ${peer}`, ...events);
+  const areAllThere = complete.length > 0 && due.every(({ isEverywhere }) => isEverywhere);
+  if (complete.length >= count || (isDone && areAllThere)) {
+    const others = deliveries.filter(({ authors }) => !authors.includes(peer));
+    const isReached = others.some(({ receivers }) => receivers.includes(peer));
+    const absent = others.filter(({ trace }) => run.wasUp(peer, trace.first.atMs));
+    if (isReached || absent.length === 0) return passed(saw, ...events);
+    const isCertain = absent.some(({ missingReceivers }) => missingReceivers.includes(peer));
+    const unreached = `${saw}, but no message of another peer was seen to reach ${peer}`;
+    return (isCertain ? failed : unsure)(unreached, ...events);
   }
   if (isDone && own.length === 0) {
     return unsure(`${peer} had made all its messages before ${formatSeconds(sinceMs)}`);
   }
   // That a peer generates no message, while others do, costs other points.
   if (own.length === 0 && deliveries.length > 0) return unsure(`${peer} has sent no new message`);
+  const hindered = own.find((one) => !one.isEverywhere && one.excused.length > 0);
+  if (hindered !== undefined && due.every(({ missingReceivers }) => missingReceivers.length === 0))
+    return judgeDelivery(`a message of ${peer}`, hindered);
   if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0))
     return unsure(`the grader could not read all messages: ${saw}`, ...events);
   return unlessUnread(run.unreadTo('peer'), `${saw}, not ${count}`, ...events);
@@ -173,7 +173,7 @@ const textReachesEveryone = eventualCheck({
 
 /** @param what the message, as the subject of a sentence. */
 function judgeDelivery(what: string, delivery: MessageDelivery): CheckResult {
-  const { trace, expectedReceivers, missingReceivers, receivers, excused } = delivery;
+  const { trace, missingReceivers, receivers, excused } = delivery;
   const { first } = trace;
   if (missingReceivers.length > 0)
     return failed(`${what} did not reach ${formatNames(missingReceivers)}`, first);
@@ -181,8 +181,7 @@ function judgeDelivery(what: string, delivery: MessageDelivery): CheckResult {
     const names = formatNames(delivery.unclearReceivers);
     return unsure(`${what} may have reached ${names} in a message that cannot be read`, first);
   }
-  if (expectedReceivers.length > 0 || (receivers.length > 0 && excused.length === 0))
-    return passed(`${what} reached ${formatNames(receivers)}`, first);
+  if (delivery.isEverywhere) return passed(`${what} reached ${formatNames(receivers)}`, first);
   if (excused.length === 0) return unsure(`no other peer could receive ${what}`, first);
   const reached =
     receivers.length > 0 ? `reached ${formatNames(receivers)}, but not` : 'did not reach';
@@ -246,7 +245,11 @@ function judgeOffer(run: Run, trace: MessageTrace, offeredBy: NodeName, what: st
   const missing = receivers.filter(
     (peer) => !hasProcessed(peer) && !trace.authors.has(peer) && run.wasUp(peer, first.atMs),
   );
-  if (missing.length === 0) return passed(`${what} reached ${formatNames(receivers)}`, first);
+  if (missing.length === 0) {
+    const reached = receivers.filter(hasProcessed);
+    if (reached.length === 0) return unsure(`no peer that got ${what} had to process it`, first);
+    return passed(`${what} reached ${formatNames(reached)}`, first);
+  }
   const wouldShowIt = (peer: NodeName): boolean =>
     receipts.has(peer) ||
     run.peers.some((other) => other !== offeredBy && run.neighbors.at(peer, other, first.atMs));

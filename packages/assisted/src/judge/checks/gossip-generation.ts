@@ -7,7 +7,7 @@ import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed, forbidden, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { failed, forbidden, held, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, messagesIndistinct } from '../projections/message-delivery.js';
@@ -79,13 +79,14 @@ function tooFewMessages(run: Run, peer: NodeName, needed: number, made: RunEvent
   const hadNeighbor = run.allPeers.some(
     (other) =>
       (run.neighbors.at(peer, other, run.nowMs)?.fromMs ?? run.nowMs) <= sinceMs &&
-      run.wasUp(other, sinceMs),
+      run.wasUp(other, sinceMs) &&
+      !run.wasInterrupted(peer, sinceMs),
   );
   if (hadNeighbor && isFinished(run, made))
     return unlessUnread(run.unreadTo('peer', [peer]), saw, ...made);
   // Where others gossip, a peer without a neighbor has another fault.
-  const cause = hadNeighbor ? 'the messages began late' : 'a neighbor came late or never';
-  return missingGossip(run) ?? unsure(`${cause}: ${saw}`, ...made);
+  const cause = hadNeighbor ? 'may generate more' : 'has not been connected all the time';
+  return missingGossip(run) ?? unsure(`${saw}, and ${cause}`, ...made);
 }
 
 function isFinished(run: Run, made: readonly RunEvent[]): boolean {
@@ -150,9 +151,8 @@ const gossipAfterConnecting = invariantCheck({
       return isClear ? [{ peer, first }] : [];
     });
     return {
-      violations: firsts.flatMap(({ peer, first }) => judgeFirstMessage(run, peer, first) ?? []),
-      passMessage: firsts.length > 0 ? 'no peer gossiped before it had connected' : undefined,
-      unknownMessage: 'no peer generated a message',
+      results: firsts.flatMap(({ peer, first }) => judgeFirstMessage(run, peer, first) ?? []),
+      unknownMessage: 'no peer was seen to get a neighbor and to generate a message',
       missing: missingGossip(run),
     };
   },
@@ -170,14 +170,16 @@ function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckResu
     .flatMap((other) => [...run.neighbors.of(peer, other), ...run.neighbors.of(other, peer)])
     .map(({ event }) => event)
     .sort((a, b) => a.atMs - b.atMs);
-  if (contact === undefined || contact.atMs < first.atMs) return undefined;
+  if (contact === undefined) return undefined;
+  const inOrder = passed(`${peer} had a neighbor for its first message`, contact, first);
+  if (contact.atMs < first.atMs) return inOrder;
   if (contact.kind === 'said' && contact.from === peer && contact.message.kind === 'gossip') {
     // For programs without connect requests the first message makes the neighbor.
     const request = run.index.messages('connect').find(({ from }) => from === peer);
-    if (request === undefined || request.atMs <= contact.atMs) return undefined;
+    if (request === undefined || request.atMs <= contact.atMs) return inOrder;
     return failed(`${peer} sent gossip before its connect request`, contact, request);
   }
-  if (contact.atMs <= first.atMs + firstSlackMs) return undefined;
+  if (contact.atMs <= first.atMs + firstSlackMs) return inOrder;
   const early = formatSeconds(contact.atMs - first.atMs);
   return failed(`${peer} generated a message ${early} before it had a neighbor`, first, contact);
 }
@@ -186,7 +188,8 @@ function judgeFirstLine(run: Run, peer: NodeName): CheckResult | undefined {
   const [made] = run.lines.of(peer, 'made');
   const [neighbor] = run.lines.of(peer, 'neighbor');
   if (made === undefined || neighbor === undefined || made.file !== neighbor.file) return undefined;
-  if (made.line > neighbor.line) return undefined;
+  if (made.line > neighbor.line)
+    return passed(`${peer} logged a neighbor before its first message`, neighbor, made);
   return failed(`${peer} logged a message of its own before its first neighbor`, made, neighbor);
 }
 
@@ -198,19 +201,22 @@ const messagesDistinct = invariantCheck({
   takes: {},
   isLoadIndependent: true,
   inspect(run) {
-    const authors = new Set<NodeName>();
+    const firsts = new Map<NodeName, RunEvent>();
     const violations = run.traces.all.flatMap((trace) => {
       const own = authorsOf(run, trace).filter((author) => run.peers.includes(author));
-      for (const author of own) authors.add(author);
+      for (const author of own) firsts.getOrInsert(author, trace.first);
       if (own.length < 2 || doTextsDiffer(trace, own)) return [];
       const events = own.flatMap((one) => trace.madeLines.get(one) ?? trace.authors.get(one) ?? []);
       return failed(`${formatNames(own)} generated the same message`, ...events);
     });
-    violations.push(...sameButForTheSecond(run));
-    const passMessage =
-      authors.size > 1 ? `the messages of ${authors.size} peers are all different` : undefined;
+    const different = `the messages of ${firsts.size} peers are all different`;
+    const results = [
+      ...violations,
+      ...sameButForTheSecond(run),
+      ...held(different, firsts.size > 1 ? [...firsts.values()] : []),
+    ];
     const unknownMessage = 'fewer than two peers generated messages';
-    return { violations, passMessage, unknownMessage, missing: missingGossip(run) };
+    return { results, unknownMessage, missing: missingGossip(run) };
   },
 });
 

@@ -3,7 +3,7 @@
 import type { LogEventName, NodeName } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { allMustPass, failed, passed, unsure } from '../check-helpers.js';
+import { allMustPass, failed, held, passed, unsure } from '../check-helpers.js';
 import { deathCheck, eventualCheck, invariantCheck } from '../check-kinds.js';
 import { isSuspicionJustified } from '../projections/deaths.js';
 import { lastNeighborLine } from '../projections/overlay-graph.js';
@@ -29,18 +29,23 @@ const keepsNeighbors = invariantCheck({
   needs: (run) => notObservable(run, 'lost', false),
   inspect(run) {
     const peers = run.checked('peer');
-    const violations = peers
+    const losses = peers
       .flatMap((peer) => run.lines.of(peer, 'lost'))
+      .filter(({ about, atMs }) => about !== undefined && atMs >= run.sinceMs);
+    const violations = losses
       .filter(
-        ({ node, about, atMs }) =>
-          about !== undefined &&
-          atMs >= run.sinceMs &&
+        ({ node, about = '', atMs }) =>
           !isSuspicionJustified(run, about, atMs, node) &&
           !isSuspicionJustified(run, node, atMs, about),
       )
       .map((line) => failed(`${line.node} lost ${line.about}, which is alive`, line));
-    const passMessage = peers.length > 0 ? 'no live neighbor was lost' : undefined;
-    return { violations, passMessage, unknownMessage: 'no peer runs' };
+    const gains = peers.flatMap((peer) => run.lines.of(peer, 'neighbor'));
+    const saw =
+      losses.length === 0
+        ? 'no neighbor was lost'
+        : 'neighbors were lost only when a node had ended, was frozen or was cut off';
+    const results = [...violations, ...held(saw, [...losses, ...gains])];
+    return { results, unknownMessage: 'no peer has logged a neighbor' };
   },
 });
 

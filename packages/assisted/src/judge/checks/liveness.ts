@@ -6,14 +6,10 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { allMustPass, failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, livePeerCheck } from '../check-kinds.js';
 import { missingLiveness } from '../inactivity.js';
-import {
-  gapsBetween,
-  type ObservedLivenessRequest,
-  roundsOf,
-} from '../projections/liveness-requests.js';
+import { burstMs, gapsBetween, roundsOf } from '../projections/liveness-requests.js';
 import { roundShareMin } from '../projections/misses.js';
 import type { Run } from '../run.js';
 import { unlessUnread, wireUnreadable } from '../unseen.js';
@@ -24,8 +20,10 @@ import { unlessUnread, wireUnreadable } from '../unseen.js';
  */
 const intervalToleranceShare = 0.06;
 const intervalToleranceMs = 150;
-/** If the wire shows too few requests within so many intervals, the adapter's interval counts. */
-const measuringIntervals = 3;
+/** The median of so many intervals shows the usual one. */
+const measuredIntervals = 3;
+/** If this share of the times between requests agrees, the requests are no repetitions. */
+const regularShareMin = 0.75;
 /** How late a request may be: a share of the interval, but at least this many milliseconds. */
 const delayToleranceShare = 0.25;
 const delayToleranceMs = 400;
@@ -35,13 +33,15 @@ const duplicateShareMax = 0.25;
 const gapsMin = 4;
 /** The time for an answer, unless the interval is shorter. */
 const answerMsMax = 2_000;
+/** A single answer does not show that a peer answers every request. */
+const answersMin = 2;
 
 const asksNeighbors = livePeerCheck({
   rules: ['A10'],
   expected: 'Each peer sends each neighbor one liveness request per interval.',
   showsHabit: true,
   takes: { about: 'the peers that ask (default: all)' },
-  none: 'no two peers have been neighbors for two intervals',
+  none: 'no two peers have been undisturbed neighbors for two intervals',
   needs(run) {
     const hasSender = run.peers.some((peer) => run.probes.senders.has(peer));
     const question = 'no peer sent a liveness request; the program may use `ping` instead';
@@ -55,23 +55,40 @@ const asksNeighbors = livePeerCheck({
 const livenessInterval = eventualCheck({
   rules: ['A10'],
   expected: 'Peers send liveness requests at the interval of the assignment.',
-  takes: {
-    count: "the number of intervals to measure (default: none, so the adapter's interval counts)",
-  },
+  takes: { count: 'the number of intervals to measure (default: 3)' },
+  needs: wireUnreadable,
   judge(run) {
-    const { count, timing } = run;
-    const gapsMs = count ? run.probes.gapsOf(run.peers, roundShareMin * timing.livenessMs) : [];
-    const isEarly = run.nowMs < run.sinceMs + measuringIntervals * timing.livenessMs;
-    if (isEarly && gapsMs.length < (count ?? 0))
-      return unsure('the peers have sent too few liveness requests to show their interval');
-    const ownMs = medianOf(gapsMs) ?? timing.livenessMs;
+    const { count = measuredIntervals } = run;
     const wantedMs = run.expectedTiming.livenessMs;
-    const saw = `the interval is ${formatSeconds(ownMs)}`;
     const toleranceMs = Math.max(intervalToleranceMs, intervalToleranceShare * wantedMs);
-    if (Math.abs(ownMs - wantedMs) <= toleranceMs) return passed(saw);
-    return failed(`${saw} in this program, and ${formatSeconds(wantedMs)} in the assignment`);
+    const gapsMs = intervalsOf(run, toleranceMs);
+    if (gapsMs.length < count) {
+      const question = 'the peers have sent too few liveness requests to show their interval';
+      return missingLiveness(run) ?? unsure(question);
+    }
+    const ownMs = medianOf(gapsMs) ?? 0;
+    const saw = `the peers asked every ${formatSeconds(ownMs)}`;
+    const [requests = []] = run.peers
+      .flatMap((peer) => run.allPeers.map((other) => run.probes.of(peer, other)))
+      .sort((a, b) => b.length - a.length);
+    const events = requests.slice(-measuredIntervals).map(({ event }) => event);
+    if (Math.abs(ownMs - wantedMs) <= toleranceMs) return passed(saw, ...events);
+    return failed(`${saw} instead of every ${formatSeconds(wantedMs)}`, ...events);
   },
 });
+
+/**
+ * The times between the rounds of requests. Several requests within an interval are one round,
+ * unless they come regularly.
+ */
+function intervalsOf(run: Run, toleranceMs: number): number[] {
+  const allMs = run.probes.gapsOf(run.peers, burstMs);
+  const usualMs = medianOf(allMs) ?? 0;
+  const regular = allMs.filter((gapMs) => Math.abs(gapMs - usualMs) <= toleranceMs);
+  if (regular.length >= regularShareMin * allMs.length) return allMs;
+  const roundsMs = run.probes.gapsOf(run.peers, roundShareMin * run.timing.livenessMs);
+  return roundsMs.length > 0 ? roundsMs : allMs;
+}
 
 /** How a peer asks a neighbor; undefined if they have not been neighbors for long enough. */
 function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | undefined {
@@ -109,7 +126,7 @@ function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | u
   const isTooFrequent = gapsMs.length >= gapsMin && short.length > gapsMs.length / 2;
   const saw = `${peer} asked ${other} ${pluralize(requests.length, 'time')}`;
   if (isTooFrequent) return failed(`${saw}, far more often than once per interval`, ...last);
-  return passed(`${saw}, once per interval`, ...last);
+  return passed(`${saw}, with pauses of at most ${formatSeconds(longestMs)}`, ...last);
 }
 
 const answersLiveness = livePeerCheck({
@@ -124,28 +141,40 @@ const answersLiveness = livePeerCheck({
 });
 
 function judgeReceiver(run: Run, peer: NodeName): CheckResult {
+  const results = run.allPeers.flatMap((sender) => judgeAnswers(run, peer, sender) ?? []);
+  if (results.length > 0) return allMustPass(results, '');
+  return missingLiveness(run) ?? unsure(`${peer} has not been asked often enough`);
+}
+
+/** How a peer has answered the last rounds of a sender; undefined if there were too few. */
+function judgeAnswers(run: Run, peer: NodeName, sender: NodeName): CheckResult | undefined {
   const { livenessMs, strikes } = run.timing;
   const answerMs = Math.min(livenessMs, answerMsMax);
-  let answered: ObservedLivenessRequest | undefined;
-  for (const sender of run.allPeers) {
-    const due = run.probes.of(sender, peer).filter(({ event: { atMs } }) => {
-      const dueMs = atMs + answerMs;
-      return (
-        dueMs <= run.nowMs &&
-        run.couldTalk(sender, peer, atMs, dueMs) &&
-        !run.floods.overlap(atMs, dueMs)
-      );
-    });
-    // One missing answer may be lost with its connection; as many as there are strikes may not.
-    const last = due.slice(-strikes);
-    if (last.length === strikes && last.every(({ answer }) => answer === 'none')) {
-      const events = last.map(({ event }) => event);
-      return failed(`${peer} did not answer ${strikes} liveness requests of ${sender}`, ...events);
-    }
-    answered ??= due.find(({ answer }) => answer === 'given');
-  }
-  if (answered !== undefined) return passed(`${peer} answers`, answered.event);
-  return missingLiveness(run) ?? unsure(`${peer} has not been asked often enough`);
+  const requests = run.probes.of(sender, peer);
+  const due = requests.filter(({ event: { atMs } }) => {
+    const dueMs = atMs + answerMs;
+    return (
+      dueMs <= run.nowMs &&
+      run.couldTalk(sender, peer, atMs, dueMs) &&
+      !run.floods.overlap(atMs, dueMs)
+    );
+  });
+  // One missing answer may be lost with its connection; as many as there are strikes may not.
+  const last = due.slice(-strikes);
+  const events = last.map(({ event }) => event);
+  if (last.length === strikes && last.every(({ answer }) => answer === 'none'))
+    return failed(`${peer} did not answer ${strikes} liveness requests of ${sender}`, ...events);
+  if (last.length < answersMin) return undefined;
+  // The answer to a later request counts for the earlier ones too, but comes after their interval.
+  const answered = last.filter(
+    ({ event, answer, answeredMs = 0 }) =>
+      answer === 'given' && answeredMs < event.atMs + (1 - delayToleranceShare) * livenessMs,
+  );
+  const share = `${answered.length} of the last ${last.length} requests`;
+  const saw = `${peer} answered ${share} of ${sender}`;
+  return answered.length === last.length
+    ? passed(saw, ...events)
+    : unsure(`${saw} in time`, ...events);
 }
 
 export const livenessChecks = {

@@ -9,9 +9,9 @@ import { type NodeName, type RunEvent, roleOf } from '@hearsay/grader/history/ru
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
 import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
-import { deathCheck, livePeerCheck, liveSeedCheck } from '../check-kinds.js';
+import { livePeerCheck, liveSeedCheck, reportCheck } from '../check-kinds.js';
 import { missingRegistrations } from '../inactivity.js';
-import { type DeadNode, deathClaimsIn } from '../projections/deaths.js';
+import { type DeadNode, deathClaimsIn, noDeathReported } from '../projections/deaths.js';
 import { type LoggedLine, logDelayMs, wordsIn } from '../projections/log-lines.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
@@ -117,12 +117,12 @@ function judgeRegistration(run: Run, { seed, peer, event }: Registration): Check
   return noLineFound(run, 'seed', saw, possible, event);
 }
 
-const deadMessagesLogged = deathCheck({
+const deadMessagesLogged = reportCheck({
   rules: ['A13', 'A14'],
   expected:
     'A dead-node message is logged by the peer that sends it and by the seed that receives it.',
   showsHabit: true,
-  none: 'no peer has reported a dead node',
+  none: noDeathReported,
   // A program that reports no death loses the points for reports, not those for its log.
   judge: (run, death) =>
     deathClaimsIn(run, death.atMs)

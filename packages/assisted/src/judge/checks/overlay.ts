@@ -2,10 +2,10 @@
 
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
-import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
+import { type NodeName, noConnection, type RunEvent } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed, notApplicable, passed, unsure } from '../check-helpers.js';
+import { failed, held, notApplicable, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { hangingStart, missingNeighbors } from '../inactivity.js';
 import type { LoggedLine } from '../projections/log-lines.js';
@@ -27,7 +27,7 @@ function notListeningResult(run: Run, peer: NodeName): CheckResult {
   const exit = run.orderlyExits.find(({ node }) => node === peer);
   if (exit !== undefined) return failed(`${peer} was refused, and exited without a neighbor`, exit);
   const event = run.availability.currentDowntime(peer)?.event;
-  if (event?.kind !== 'started') return unsure(`${peer} did not run`);
+  if (event?.kind !== 'started') return unsure(`${peer} is not running`);
   // All peers run the same program, so this one may be slow or may have been started wrongly.
   const doOthersListen = run.peers.some((other) => run.availability.hasListened(other));
   return (doOthersListen ? unsure : failed)(`${peer} never listened`, event);
@@ -52,7 +52,8 @@ const hasNeighbors = livePeerCheck({
     const neighbors = graph.get(peer);
     if (neighbors === undefined) return hangingStart(run, peer) ?? notListeningResult(run, peer);
     if (graph.size === 1) return unsure(`${peer} is the only live peer`);
-    const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
+    const names = neighbors.size > 0 ? formatNames([...neighbors.keys()]) : 'no peer';
+    const saw = `${peer} is connected to ${names}`;
     if (neighbors.size >= count) return passed(saw, ...neighbors.values());
     if (run.nowMs - run.startMs(peer) < shortestJoinMs(run))
       return unsure(`the other peers took longer to find a neighbor than ${peer} has run`);
@@ -66,22 +67,32 @@ const noSelfNeighbor = invariantCheck({
   showsHabit: true,
   isLoadIndependent: true,
   isConclusive: true,
+  needsOwnConnections: true,
   inspect(run) {
-    // The proxy does not see a connection of a peer to its own address.
-    const peers = run.checked('peer');
-    const lines = peers.flatMap((peer) => run.lines.of(peer, 'neighbor'));
-    const own = lines.filter(({ node, about }) => about === node);
-    const hasOthers = lines.length > 0 || peers.some((peer) => run.neighbors.allOf(peer).size > 0);
-    const isClear = hasOthers && own.length === 0;
-    return {
-      violations: own
-        .filter(({ node }) => areNeighborsReal(run, node))
-        .map((line) => failed(`${line.node} logged itself as a neighbor`, line)),
-      passMessage: isClear ? 'no peer logged itself as a neighbor' : undefined,
-      unknownMessage: 'no log shows clearly to which peers they are connected',
-    };
+    const results = run.checked('peer').flatMap((peer) => judgeSelf(run, peer));
+    return { results, unknownMessage: 'no log shows clearly to which peers they are connected' };
   },
 });
+
+function judgeSelf(run: Run, peer: NodeName): CheckResult | CheckResult[] {
+  const lines = run.lines.of(peer, 'neighbor');
+  const own = lines.find(({ about }) => about === peer);
+  if (own !== undefined) {
+    const saw = `${peer} logged itself as a neighbor`;
+    if (areNeighborsReal(run, peer)) return failed(saw, own);
+    return unsure(`${saw}, but it also logs peers that it has no contact with`, own);
+  }
+  if (lines.length > 0) return held(`${peer} logged only others as neighbors`, lines);
+  const [self] = run.dials.of(peer, peer);
+  if (self !== undefined)
+    return unsure(`${peer} connected to itself, and no log shows what for`, self.dial);
+  const contacts = [...run.neighbors.allOf(peer).values()].flat().map(({ event }) => event);
+  // No table of the system shows the datagrams that a peer has sent to itself.
+  const connected = contacts.filter(
+    (one) => one.kind === 'said' && one.connection !== noConnection,
+  );
+  return held(`${peer} connected only to others`, connected);
+}
 
 /**
  * Whether the neighbors that a peer has logged are those that it had contact with. Some programs
@@ -121,9 +132,13 @@ const refusalIsNoNeighbor = invariantCheck({
     const mayRefuse = run.canRefuse || run.unread.between(run.peers, run.peers).length > 0;
     if (refused.length === 0 && !mayRefuse && missing === undefined)
       return notApplicable('the grader saw no way in which the program refuses a connection');
-    const passMessage =
-      refused.length > 0 ? `${formatNames(refused)} accepted the refusal` : undefined;
-    return { violations, passMessage, unknownMessage: 'no peer refused a connection', missing };
+    const respected = refused.flatMap((peer) => {
+      const all = refusals.of(peer);
+      const refusers = formatNames([...new Set(all.map(({ from }) => from))]);
+      return held(`${peer} did not ignore the refusal of ${refusers}`, all);
+    });
+    const unknownMessage = 'no peer refused a connection';
+    return { results: [...violations, ...respected], unknownMessage, missing };
   },
 });
 
@@ -170,11 +185,13 @@ const fewNeighbors = invariantCheck({
   inspect(run) {
     const { count = neighborsMax } = run;
     const most = run.checked('peer').map((peer) => mostNeighbors(run, peer));
-    const largest = Math.max(0, ...most.map(({ evidence }) => evidence.length));
-    const chosen = `no peer chose more than ${pluralize(largest, 'neighbor')} at a time`;
+    const [largest = []] = most.map(({ evidence }) => evidence).sort((a, b) => b.length - a.length);
+    const chosen = `no peer chose more than ${pluralize(largest.length, 'neighbor')} at a time`;
     return {
-      violations: most.filter(({ evidence }) => evidence.length > count),
-      passMessage: largest > 0 ? `${chosen}; connections that it accepted do not count` : undefined,
+      results: [
+        ...most.filter(({ evidence }) => evidence.length > count),
+        ...held(`${chosen}; connections that it accepted do not count`, largest),
+      ],
       unknownMessage: 'no peer had a neighbor',
       missing: missingNeighbors(run),
     };

@@ -9,7 +9,7 @@ import {
 } from '@hearsay/grader/history/run-event';
 import type { Rule } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed, passed, unsure } from '../check-helpers.js';
+import { failed, held, passed, unsure } from '../check-helpers.js';
 import { eachCheck, invariantCheck } from '../check-kinds.js';
 import type { Run } from '../run.js';
 
@@ -36,7 +36,8 @@ const listens = eachCheck(
   judge(run, node) {
     const downtime = run.availability.currentDowntime(node);
     if (!run.availability.wasStarted(node)) return failed(`${node} was not started`);
-    if (downtime === undefined) return passed(`${node} listens`);
+    const listening = run.index.of('listening').filter((event) => event.node === node);
+    if (downtime === undefined) return passed(`${node} listens`, ...listening.slice(-1));
     // It may have been suspended or ended since it listened.
     if (downtime.event.kind !== 'started') return unsure(`${node} is not running`, downtime.event);
     const what = downtime.hasEnded ? 'exited before it listened' : 'does not listen';
@@ -57,8 +58,16 @@ const keepsRunning = invariantCheck({
         const what = event.kind === 'ended' ? `ended (${event.how})` : `used ${event.limit}`;
         return failed(`${event.node} ${what}`, event);
       });
-    const passMessage = nodes.length > 0 ? `${formatNames(nodes)} ran until the end` : undefined;
-    return { violations, passMessage, unknownMessage: 'no node was started' };
+    const startsOf = (some: readonly NodeName[]) =>
+      run.index.of('started').filter(({ node }) => some.includes(node));
+    const ended = nodes.filter((node) => run.index.of('ended').some((one) => one.node === node));
+    const lasting = nodes.filter((node) => !ended.includes(node));
+    const results = [
+      ...violations,
+      ...held(`${formatNames(lasting)} ran until the end`, startsOf(lasting)),
+      ...held(`${formatNames(ended)} ended only when told to or when refused`, startsOf(ended)),
+    ];
+    return { results, unknownMessage: 'no node was started' };
   },
 });
 
@@ -82,9 +91,10 @@ const staysCalm = invariantCheck({
       const saw = `for ${formatSeconds(totalMs(events))} ${first.node} used a processor`;
       return failed(`${saw} ${percent} % of the time, without much to do`, ...events);
     });
+    const firsts = measured.flatMap((some) => some.slice(0, 1));
+    const calm = `${formatNames(firsts.map(({ node }) => node))} kept no processor busy for long`;
     return {
-      violations,
-      passMessage: measured.length > 0 ? 'each program was idle in between' : undefined,
+      results: [...violations, ...held(calm, firsts)],
       unknownMessage: 'the processor use was not measured for long enough',
     };
   },

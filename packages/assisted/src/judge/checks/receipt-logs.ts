@@ -8,7 +8,7 @@ import type { MessageId, NodeName, RunEvent } from '@hearsay/grader/history/run-
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import { findAddress } from '../../adapters/partial-address.js';
 import type { Check } from '../check.js';
-import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { failed, held, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import {
@@ -56,6 +56,10 @@ function logsOf(run: Run, peer: NodeName, lines: readonly LoggedLine[]): Receipt
 /** Without a template single lines may be misread, so only a habit is a fault. */
 function isFault(run: Run, faulty: readonly unknown[], occasions: number): boolean {
   return faulty.length > (readsByValue(run) ? occasions / 3 : 0);
+}
+
+function shareText(lines: readonly Receipt[], lacking: readonly Receipt[]): string {
+  return `${lines.length - lacking.length} of ${pluralize(lines.length, 'receipt')}`;
 }
 
 /** Checks the lines that each peer has logged about received messages. */
@@ -181,20 +185,19 @@ const receiptsLoggedOnce = invariantCheck({
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
-    const messages = new Set<string>();
+    const messages = new Map<string, LoggedLine>();
     const violations = run.checked('peer').flatMap((peer) => {
       // A habit shows only in the whole log.
       if (readsByValue(run) && !run.isComplete) return [];
       const logs = logsOf(run, peer, run.lines.of(peer, 'received'));
-      for (const { id } of logs.flat()) if (id !== undefined) messages.add(`${peer} ${id}`);
+      for (const line of logs.flat()) if (line.id) messages.set(`${peer} ${line.id}`, line);
       const repeats = logs.map((log) => repeatedReceipts(run, log));
       const [fewest = []] = repeats.sort((one, other) => one.length - other.length);
       return isFault(run, fewest, Math.max(3, duplicatesAt(run, peer).length)) ? fewest : [];
     });
-    const passMessage = `${pluralize(messages.size, 'message')} logged once each`;
+    const once = `${pluralize(messages.size, 'message')} logged once each`;
     return {
-      violations,
-      passMessage: messages.size > 0 ? passMessage : undefined,
+      results: [...violations, ...held(once, [...messages.values()])],
       unknownMessage: 'no log shows which messages were received',
       missing: missingGossip(run),
     };
@@ -244,7 +247,8 @@ const receiptsNameSender = receiptCheck({
       return copy === undefined ? [] : [{ line, copy }];
     });
     const [one] = wrong;
-    if (one === undefined) return passed(`${peer} logs the sender of each message`, ...lines);
+    if (one === undefined)
+      return passed(`${peer} logged a sender in ${shareText(lines, withoutSender)}`, ...lines);
     const events: RunEvent[] = wrong.flatMap(({ line, copy }) => [line, copy]);
     const saw = `${peer} logged ${one.line.from} as the sender of a message from ${one.copy.from}`;
     return (wrong.length >= wrongSendersMin ? failed : unsure)(saw, ...events);
@@ -273,7 +277,7 @@ const receiptsHaveTime = receiptCheck({
   judge(peer, lines, run) {
     const withoutTime = lines.filter(({ time }) => time === undefined);
     if (!isFault(run, withoutTime, lines.length))
-      return passed(`${peer} logs the time of each message`, ...lines);
+      return passed(`${peer} logged a time in ${shareText(lines, withoutTime)}`, ...lines);
     const mayHaveTime = withoutTime.some((line) => line.mayHaveTime ?? hasOwnClock(run, line));
     return mayHaveTime
       ? unsure(

@@ -1,11 +1,11 @@
 /** How peers choose their seeds and register with them (A3). */
 
-import type { NodeRole } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
-import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
+import type { NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
+import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed, notApplicable, passed, unsure } from '../check-helpers.js';
+import { failed, held, notApplicable, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingRegistrations } from '../inactivity.js';
 import type { Registration } from '../projections/registrations.js';
@@ -91,7 +91,8 @@ const keepsSeedConnections = invariantCheck({
         return failed(`${saw} before the list came`, end, event);
       return isAnswered ? failed(saw, end) : [];
     });
-    return { violations, ...keptConnections('peer', all), missing: missingRegistrations(run) };
+    const results = [...violations, ...keptConnections(run, all)];
+    return { results, unknownMessage: noneKept(all), missing: missingRegistrations(run) };
   },
 });
 
@@ -107,15 +108,29 @@ const seedsKeepConnections = invariantCheck({
       const end = one.isAnswered && unjustifiedClose(run, one, one.seed);
       return end ? failed(`${one.seed} closed its connection to ${one.peer}`, end) : [];
     });
-    return { violations, ...keptConnections('seed', all) };
+    return {
+      results: [...violations, ...keptConnections(run, all)],
+      unknownMessage: noneKept(all),
+    };
   },
 });
 
-function keptConnections(role: NodeRole, all: readonly Registration[]) {
-  const count = all.filter(({ isAnswered }) => isAnswered).length;
-  const saw = `the ${role}s kept a connection open after ${pluralize(count, 'registration')}`;
-  const unknownMessage = 'no seed has answered a registration';
-  return { passMessage: count > 0 ? saw : undefined, unknownMessage };
+/** A connection that one end has closed without a reason does not show what the other would do. */
+function keptConnections(run: Run, all: readonly Registration[]): CheckResult[] {
+  const kept = all.filter(
+    (one) => one.isAnswered && (one.end === undefined || isCloseJustified(run, one, one.end)),
+  );
+  const registrations = `${kept.length} of ${pluralize(all.length, 'registration')}`;
+  const saw = `after ${registrations}, a connection stayed open while nothing disturbed it`;
+  return held(
+    saw,
+    kept.map(({ event }) => event),
+  );
+}
+
+function noneKept(all: readonly Registration[]): string {
+  const isAnswered = all.some((one) => one.isAnswered);
+  return isAnswered ? 'no connection to a seed stayed open' : 'no seed has answered a registration';
 }
 
 /** Whether a peer has enough open connections, and may close those to other seeds. */
@@ -126,12 +141,14 @@ function keepsMajority(run: Run, peer: NodeName): boolean {
 }
 
 /** The closing of a registration's connection by one of its ends, if nothing excuses it. */
-function unjustifiedClose(
-  run: Run,
-  { peer, seed, end }: Registration,
-  closer: NodeName,
-): RunEvent | undefined {
+function unjustifiedClose(run: Run, one: Registration, closer: NodeName): RunEvent | undefined {
+  const { end } = one;
   if (end?.from !== closer || run.nowMs < end.atMs + explanationMs) return undefined;
+  return isCloseJustified(run, one, end) ? undefined : end;
+}
+
+function isCloseJustified(run: Run, { peer, seed }: Registration, end: RunEventOf<'hung-up'>) {
+  const closer = end.from;
   const [sinceMs, untilMs] = [end.atMs - seedDownMs, end.atMs + explanationMs];
   const isExcused =
     run.wasInterrupted(peer, closer === peer ? end.atMs : sinceMs, untilMs) ||
@@ -152,7 +169,7 @@ function unjustifiedClose(
       (otherEnd?.atMs ?? run.nowMs) >= keptMs && (!otherEnd || dial.atMs <= untilMs) && !isRetry
     );
   });
-  return isExcused || isAnotherKept ? undefined : end;
+  return isExcused || isAnotherKept;
 }
 
 function wasReported(run: Run, peer: NodeName, seed: NodeName, untilMs: number): boolean {
@@ -173,13 +190,17 @@ const choosesSeedsAtRandom = eventualCheck({
     const { all, needed } = majorityOf(run);
     const choices = run.checked('peer').flatMap((peer) => {
       const seeds = seedsOf(run, peer);
-      // A peer that registers with all seeds makes no choice, nor does one while a seed is down.
+      // A peer that registers with all seeds makes no choice, nor does one while a seed is away.
       // One that registers with too few has chosen once it stops.
       const latestMs = Math.max(...[...seeds.values()].map(({ atMs }) => atMs));
       const isDone =
         seeds.size >= needed || (seeds.size > 0 && latestMs + choiceSettledMs < run.nowMs);
-      const wereUp = run.allSeeds.every((seed) => run.wasUp(seed, run.startMs(peer), latestMs));
-      return isDone && seeds.size < all && wereUp ? [{ peer, seeds }] : [];
+      const startMs = run.startMs(peer);
+      const isFree = run.allSeeds.every(
+        (seed) =>
+          run.wasUp(seed, startMs, latestMs) && !run.cuts.separated(peer, seed, startMs, latestMs),
+      );
+      return isDone && seeds.size < all && isFree ? [{ peer, seeds }] : [];
     });
     const [first, ...others] = choices;
     if (run.peers.every((peer) => seedsOf(run, peer).size === all))

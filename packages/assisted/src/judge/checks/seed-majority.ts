@@ -4,12 +4,11 @@
  * can have agreed.
  */
 
-import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { SentPeerList } from '@hearsay/grader/history/peer-lists';
 import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
-import { failed } from '../check-helpers.js';
+import { failed, held } from '../check-helpers.js';
 import { invariantCheck } from '../check-kinds.js';
 import { deadNodesOf } from '../projections/deaths.js';
 import type { Run } from '../run.js';
@@ -23,8 +22,8 @@ const addressPattern = /(?<![\d.])\d{4,5}(?![\d.])|\\u\{/;
 interface Finding {
   readonly peer: NodeName;
   readonly violations: readonly CheckResult[];
-  /** Whether a seed was asked for the change, had the time, and did not make it. */
-  readonly isRefused: boolean;
+  /** The requests for the change that a seed had the time for, and did not follow. */
+  readonly refused: readonly RunEvent[];
 }
 
 /**
@@ -53,12 +52,11 @@ function hasOthers({ peers, requester }: SentPeerList): boolean {
 }
 
 function combine(findings: readonly Finding[], refusal: string, unknownMessage: string) {
-  const refused = findings.filter(({ isRefused }) => isRefused).map(({ peer }) => peer);
-  return {
-    violations: findings.flatMap(({ violations }) => violations),
-    passMessage: refused.length > 0 ? `${refusal} ${formatNames(refused)}` : undefined,
-    unknownMessage,
-  };
+  const results = findings.flatMap(({ peer, violations, refused }) => [
+    ...violations,
+    ...held(`${refusal} ${peer}`, refused),
+  ]);
+  return { results, unknownMessage };
 }
 
 const newcomersNeedMajority = invariantCheck({
@@ -91,7 +89,7 @@ function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
     .map(({ seed, event }) =>
       failed(`${seed} listed ${peer}, though ${minorityAt(event)} could reach it`, event, first),
     );
-  const isRefused = registrations.some(({ seed, event }) => {
+  const refused = registrations.filter(({ seed, event }) => {
     const isInTime = (one: RunEvent): boolean =>
       one.atMs >= event.atMs + decisionMs && minorityAt(one) !== undefined;
     const isLeftOut = lists.some(
@@ -99,7 +97,8 @@ function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
     );
     return isLeftOut || requestsTurnedDown(run, seed).some(isInTime);
   });
-  return { peer, violations, isRefused: isRefused && isListable(run, peer) };
+  const events = refused.map(({ event }) => event);
+  return { peer, violations, refused: isListable(run, peer) ? events : [] };
 }
 
 /**
@@ -139,7 +138,7 @@ const removalsNeedMajority = invariantCheck({
     const findings = deadNodesOf(run).map(({ node: peer, atMs }): Finding => {
       const bySeed = run.seeds.map((seed) => inspectRemoval(run, peer, seed, atMs));
       const violations = bySeed.flatMap((finding) => finding.violations);
-      return { peer, violations, isRefused: bySeed.some(({ isRefused }) => isRefused) };
+      return { peer, violations, refused: bySeed.flatMap(({ refused }) => refused) };
     });
     return combine(
       findings,
@@ -161,7 +160,7 @@ function inspectRemoval(
     event.atMs >= diedMs && minorityAt(event) !== undefined;
   const removal = (event: RunEvent, ...more: RunEvent[]) => {
     const saw = `${seed} removed ${peer}, though ${minorityAt(event)} were running`;
-    return { violations: [failed(saw, event, ...more)], isRefused: false };
+    return { violations: [failed(saw, event, ...more)], refused: [] };
   };
   const lists = run.lists.conclusiveFor(peer, seed, 0).filter(hasOthers);
   const last = lists.findLast(({ event }) => counts(event));
@@ -182,7 +181,7 @@ function inspectRemoval(
     ...lists.flatMap(({ peers, event }) => (peers.includes(peer) ? event.atMs : [])),
     ...run.lines.of(seed, 'removed').flatMap(({ about, atMs }) => (about === peer ? atMs : [])),
   );
-  const isRefused = run.reports.some(
+  const refused = run.reports.filter(
     (one) =>
       one.to === seed &&
       one.message.dead === peer &&
@@ -190,7 +189,7 @@ function inspectRemoval(
       minorityOf(run, diedMs, one.atMs + decisionMs) !== undefined &&
       one.atMs + decisionMs <= keptMs,
   );
-  return { violations: [], isRefused };
+  return { violations: [], refused };
 }
 
 export const seedMajorityChecks = {

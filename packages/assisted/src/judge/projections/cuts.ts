@@ -1,7 +1,7 @@
 /**
  * When the lab had cut the connection between two nodes. What is lost then is not the nodes' fault.
  */
-import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
+import { type NodeName, type RunEvent, roleOf } from '@hearsay/grader/history/run-event';
 
 interface Cut {
   readonly between: readonly [NodeName, NodeName];
@@ -30,6 +30,16 @@ export class Cuts {
   affected(node: NodeName | undefined, fromMs: number, toMs: number): boolean {
     const cuts = node === undefined ? this.all : this.of(node);
     return cuts.some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
+  }
+
+  /** Whether a peer was cut off from another. Cuts that only concern seeds leave gossip alone. */
+  affectedGossip(peer: NodeName | undefined, fromMs: number, toMs: number): boolean {
+    return (peer === undefined ? this.all : this.of(peer)).some(
+      (cut) =>
+        cut.between.every((node) => roleOf(node) === 'peer') &&
+        cut.fromMs <= toMs &&
+        cut.toMs > fromMs,
+    );
   }
 
   of(...nodes: readonly NodeName[]): Cut[] {

@@ -10,6 +10,8 @@ import { missesOf } from './misses.js';
 export interface DeadNode {
   readonly node: NodeName;
   readonly atMs: number;
+  /** A guest that stays silent has none. */
+  readonly downtime?: Downtime;
 }
 
 /**
@@ -23,11 +25,31 @@ export function deadNodesOf(run: Run): DeadNode[] {
     if (!isChecked) return [];
     const downtime = run.availability.currentDowntime(node);
     if (downtime !== undefined) {
-      return downtime.event.kind === 'started' ? [] : [{ node, atMs: downtime.fromMs }];
+      return downtime.event.kind === 'started' ? [] : [{ node, atMs: downtime.fromMs, downtime }];
     }
     return isGuest ? [{ node, atMs: sinceMs }] : [];
   });
 }
+
+/** The dead nodes, and the last death of each node that the check names and that came back. */
+export function deathsOf(run: Run): DeadNode[] {
+  const dead = deadNodesOf(run);
+  const returned = (run.about ?? []).flatMap((node) => {
+    const all = run.availability.downtimesIn(node, 0, run.nowMs);
+    const downtime = all.findLast(({ event }) => event.kind !== 'started');
+    const isDead = dead.some((one) => one.node === node);
+    return downtime === undefined || isDead ? [] : { node, atMs: downtime.fromMs, downtime };
+  });
+  return [...dead, ...returned];
+}
+
+/** How a node went down, as the end of `2.4 s after …`. */
+export function deathText(downtime: Downtime | undefined): string {
+  if (downtime === undefined) return 'it fell silent';
+  return downtime.event.kind === 'stopped' ? 'it was frozen' : 'its death';
+}
+
+export const noDeathReported = 'no seed got a report of a node that was dead';
 
 /** A peer's claim that a node is dead, seen on the wire or in the peer's log. */
 export interface DeathClaim {
@@ -45,7 +67,7 @@ export interface DeathClaim {
 export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
   const sent = run.reports.flatMap((event) => {
     const { from: by, to } = event;
-    const dead = event.message.dead ?? onlyDeadPeer(run, event.atMs);
+    const dead = reportedNode(run, event);
     const isClaim = dead !== undefined && dead !== by && !run.allSeeds.includes(by);
     return isClaim && !run.guests.includes(by) ? [{ dead, by, to, event }] : [];
   });
@@ -55,10 +77,25 @@ export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
   return [...sent, ...logged].filter(({ event }) => event.atMs >= sinceMs);
 }
 
-/** A report with an IP alone can only mean this peer. */
-function onlyDeadPeer(run: Run, atMs: number): NodeName | undefined {
+/** A report with an IP alone can only mean the one peer that is dead. */
+export function reportedNode(run: Run, { message, atMs }: Run['reports'][number]) {
   const dead = run.peers.filter((peer) => run.wasInterrupted(peer, atMs, atMs));
-  return dead.length === 1 ? dead[0] : undefined;
+  return message.dead ?? (dead.length === 1 ? dead[0] : undefined);
+}
+
+export type ReportedDeath = DeathClaim & { readonly death: Downtime };
+
+/**
+ * The reports about the dead nodes of the check, each with the death that it follows. A report may
+ * come before the step that kills the node is over.
+ */
+export function reportedDeaths(run: Run): ReportedDeath[] {
+  return deathClaimsIn(run, 0).flatMap((claim) => {
+    const { dead, event } = claim;
+    const downtimes = run.availability.downtimesIn(dead, event.atMs, event.atMs);
+    const death = downtimes.find((one) => one.event.kind !== 'started' && one.toMs > run.sinceMs);
+    return death === undefined || run.about?.includes(dead) === false ? [] : { ...claim, death };
+  });
 }
 
 /** A late timer makes the next interval shorter by up to this share, or this many milliseconds. */
@@ -118,4 +155,22 @@ function detectableSinceMs(run: Run, node: NodeName, startEvent: Downtime['event
   if (startEvent.kind !== 'started' || !run.wireComplete) return startEvent.atMs;
   const [first] = run.registrations.of(node, startEvent.atMs);
   return first?.event.atMs ?? Number.POSITIVE_INFINITY;
+}
+
+/** The time in which a seed may probe a reported node before it removes it. */
+export const removalMs = 2_000;
+
+/**
+ * A report of the program's own peers about a live peer. A12 tells a seed to obey it, so only the
+ * reporter is at fault. That excuse ends where the lab's guests accuse the same peer, since such a
+ * scenario asks whether the seeds resist false reports.
+ */
+export function mistakenReport(run: Run, peer: NodeName, untilMs: number) {
+  const reports = run.reports.filter(({ message: { dead }, atMs }) => {
+    if (atMs > untilMs || !run.wasUp(peer, atMs, atMs)) return false;
+    // While no peer is dead, a report with an IP alone may mean any of them.
+    return dead ? dead === peer : !run.peers.some((one) => run.wasInterrupted(one, atMs, atMs));
+  });
+  const isForged = reports.some(({ from }) => run.guests.includes(from));
+  return isForged ? undefined : reports.find(({ from }) => run.peers.includes(from));
 }

@@ -6,6 +6,7 @@ import type { NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run
 interface Connection {
   readonly dial: RunEventOf<'dialed'>;
   messageCount: number;
+  firstMessage?: RunEventOf<'said'>;
   lastMessage?: RunEventOf<'said'>;
   /** Undefined while it is open. */
   end?: RunEventOf<'hung-up'> | RunEventOf<'unreachable'>;
@@ -26,6 +27,7 @@ export class Dials {
     if (event.kind === 'hung-up' || event.kind === 'unreachable') connection.end ??= event;
     if (event.kind !== 'said') return;
     connection.messageCount += 1;
+    connection.firstMessage ??= event;
     connection.lastMessage = event;
   }
 

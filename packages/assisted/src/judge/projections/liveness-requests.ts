@@ -14,6 +14,9 @@ export interface ObservedLivenessRequest {
   answeredMs?: number;
 }
 
+/** Requests that are closer than this say nothing about the interval. */
+export const burstMs = 250;
+
 /** The first request of each round. A request that follows it sooner than this only repeats it. */
 export function roundsOf(
   requests: readonly ObservedLivenessRequest[],

@@ -21,8 +21,10 @@ export interface MessageDelivery {
   readonly unclearReceivers: readonly NodeName[];
   /** All that got it, expected or not. */
   readonly receivers: readonly NodeName[];
-  /** Those that did not get it and need not have. */
+  /** Those that did not get it and need not have, because they were down or cut off. */
   readonly excused: readonly NodeName[];
+  /** Whether it has reached another peer, and all that have been up since it was made. */
+  readonly isEverywhere: boolean;
 }
 
 /**
@@ -84,7 +86,7 @@ export function deliveryOf(
   const { atMs: madeMs } = trace.first;
   const others = peers.filter((peer) => !authors.includes(peer));
   const expectedReceivers = others.filter(
-    (peer) => run.wasUp(peer, madeMs) && !run.cuts.affected(peer, madeMs, run.nowMs),
+    (peer) => run.wasUp(peer, madeMs) && !run.cuts.affectedGossip(peer, madeMs, run.nowMs),
   );
   const receivers = others.filter((peer) => hasArrived(trace, peer));
   const absent = others.filter((peer) => !receivers.includes(peer));
@@ -98,6 +100,7 @@ export function deliveryOf(
     unclearReceivers,
     receivers,
     excused: missing.filter((peer) => !expectedReceivers.includes(peer)),
+    isEverywhere: receivers.length > 0 && absent.every((peer) => !run.wasUp(peer, madeMs)),
   };
 }
 

@@ -6,6 +6,8 @@
  * may have contained this one; then the node is only in {@link MessageTrace.uncertainAuthors}.
  */
 
+import { hash } from 'node:crypto';
+import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
 import type { LoggedLine } from './log-lines.js';
 import { bodyOf } from './restamping.js';
@@ -88,6 +90,9 @@ export class MessageTraces {
   private readonly byId = new Map<MessageId, MessageTrace>();
   private readonly byAuthor = new Map<NodeName, MessageCopy[]>();
   private readonly unreadable = new Map<NodeName, MessageCopy[]>();
+  /** The unanswered requests of repair: their sender, their receiver and the message's hash. */
+  private readonly requests = new Set<string>();
+  private readonly requested = new Set<MessageCopy>();
 
   apply(event: RunEvent): void {
     if (event.kind === 'said') {
@@ -95,6 +100,9 @@ export class MessageTraces {
         this.recordCopy(this.traceOf(event.message.id, event), event);
       else if (event.message.kind === 'other')
         this.unreadable.getOrInsert(event.to, []).push(event);
+      else if (event.message.kind === 'extension')
+        for (const id of event.message.wanted ?? [])
+          this.requests.add(`${event.from} ${event.to} ${id}`);
     } else if (event.kind === 'logged' && event.id !== undefined) {
       if (event.event === 'made')
         this.traceOf(event.id, event).madeLines.getOrInsert(event.node, event);
@@ -114,6 +122,11 @@ export class MessageTraces {
 
   madeBy(node: NodeName): readonly MessageCopy[] {
     return this.byAuthor.get(node) ?? [];
+  }
+
+  /** Whether a copy answers a request for its message, and so is no forwarding. */
+  wasRequested(copy: MessageCopy): boolean {
+    return this.requested.has(copy);
   }
 
   /** Whether a message may have reached a node in an unreadable message. */
@@ -160,6 +173,9 @@ export class MessageTraces {
     }
     if (!arrivals.has(to) && !copy.lost) arrivals.set(to, copy);
     copies.push(copy);
+    if (this.requests.size === 0) return;
+    const request = `${to} ${from} ${messageIdOf(hash('sha256', copy.text))}`;
+    if (this.requests.delete(request)) this.requested.add(copy);
   }
 }
 

@@ -31,11 +31,11 @@ export function overlayGraphOf(run: Run): OverlayGraph {
 }
 
 function edgeBetween(run: Run, one: NodeName, other: NodeName): RunEvent | undefined {
+  // The peers notice a cut only after their strikes, and go on sending datagrams.
+  if (run.cuts.separated(one, other, run.nowMs, run.nowMs)) return undefined;
   const period = run.neighbors.between(one, other, run.nowMs);
   if (period !== undefined) return period.event;
   if (run.wireComplete) return keptConnection(run, one, other) ?? keptConnection(run, other, one);
-  // The peers log the loss only after their strikes.
-  if (run.cuts.separated(one, other, run.nowMs, run.nowMs)) return undefined;
   const sinceMs = Math.max(...[one, other].map((node) => run.startMs(node)));
   const last = [lastNeighborLine(run, one, other), lastNeighborLine(run, other, one)].filter(
     (line) => line !== undefined && line.atMs >= sinceMs,

@@ -16,6 +16,7 @@ import {
   findAddresses,
   type PartialAddress,
 } from '../../adapters/partial-address.js';
+import { extensionMessageIn } from './extension-messages.js';
 
 /** The contents of a directory, as a recording stores them. */
 export interface DirectoryEntries {
@@ -156,7 +157,8 @@ export class NodeDirectory {
   describe({ text, parsed }: CompleteMessage) {
     // The data was read as Latin-1, which preserves all bytes.
     const shown = excerptOf(Buffer.from(text, 'latin1').toString('utf8'));
-    return { kind: 'said', message: this.withNames(parsed), text: shown } as const;
+    const extension = parsed.kind === 'other' ? extensionMessageIn(text) : undefined;
+    return { kind: 'said', message: extension ?? this.withNames(parsed), text: shown } as const;
   }
 
   /** Replaces addresses with node names. Unknown addresses are kept. */

@@ -157,13 +157,9 @@ function checkNamed(name: CheckName | undefined): Check | undefined {
   return Object.hasOwn(checks, String(name)) ? checks[name as CheckName] : undefined;
 }
 
-function* missingKeyProblems(step: Step, { network, steps }: Scenario): Generator<KeyProblem> {
+function* missingKeyProblems(step: Step, { steps }: Scenario): Generator<KeyProblem> {
   const check = checkNamed(step.expect ?? step['wait-for']);
   if (check === undefined) return;
-  // The assignment has no rules about files.
-  const needsRule = step.expect !== undefined && network.files.length === 0;
-  if (needsRule && check.rules.length > 0 && step.rule === undefined)
-    yield ['expect', `add the rule that it tests: \`rule: ${check.rules[0]}\``];
   if (check.takes.text !== undefined && step.text === undefined) {
     const typed = steps.find(({ say }) => say !== undefined)?.say ?? 'good morning';
     yield ['expect', `add ${check.takes.text}: \`text: ${typed}\``];

@@ -153,7 +153,7 @@ const modifiers = {
     .string()
     .regex(/^A([1-9]|1[0-6])$/, 'write a rule of the assignment, A1 to A16')
     .optional()
-    .describe("the assignment's rule that is tested"),
+    .describe("the assignment's rule that is tested (default: that of the expectation)"),
   within: scenarioDurationText.optional().describe('the deadline (default: 5s)'),
   points: z
     .number()
@@ -184,11 +184,18 @@ const modifiers = {
         'goes to neighbors',
     ),
   file: text.optional().describe('the requested file'),
+  probes: z
+    .int()
+    .min(1)
+    .max(100)
+    .optional()
+    .describe('resumes the node when a neighbor has missed exactly so many liveness replies'),
 } as const;
 
 /** The modifiers that each action accepts. */
 export const modifiersOf: Readonly<Partial<Record<Action, readonly (keyof typeof modifiers)[]>>> = {
   start: ['knowing'],
+  stop: ['probes'],
   restart: ['new'],
   'wait-for': ['about', 'within', 'count', 'text'],
   expect: ['name', 'about', 'rule', 'within', 'points', 'count', 'text'],

@@ -178,7 +178,11 @@ export function loadVariations(file: string, usualRubric: ScenarioRubric): Check
  * Creates the variation in a new folder. Throws if a text to replace is not in the file exactly
  * once.
  */
-function makeVariation(reference: string, { name, replace }: Variation, to: string): void {
+export function makeVariation(
+  reference: string,
+  { name, replace }: Pick<Variation, 'name' | 'replace'>,
+  to: string,
+): void {
   cpSync(reference, to, { recursive: true });
   for (const { in: file, find, with: replacement } of replace) {
     const path = join(to, file);

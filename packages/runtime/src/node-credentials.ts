@@ -11,6 +11,7 @@ import { type Admission, watchTrustFiles } from './keys/admission.js';
 import { type AuthorityFiles, readAuthorityFiles } from './keys/authority-files.js';
 import { type Credentials, credentialsOf, selfSigned } from './keys/credentials.js';
 import { isExposed, pemBlocks, readCredentials, readKey } from './keys/credentials-file.js';
+import { keyFormatProblem } from './keys/key-formats.js';
 import { readSecretFile, trustsOfSecrets } from './keys/secret-file.js';
 import type { Machine } from './machine.js';
 import { StartError, valueOrThrow } from './start-error.js';
@@ -76,9 +77,19 @@ function refuseConflicts({ transport, key, cert, secret, secretFile, ca }: Crede
   }
   const hasSecret = (secret ?? secretFile) !== undefined;
   if (key === undefined || (cert === undefined && !hasSecret)) {
+    if (key !== undefined) refuseOtherFormat(key, ca);
     const fix = ifCombined(cert) ? `give ${cert} as --key` : 'give both files, or neither';
     throw conflict(`${given} needs ${other}: ${fix}`);
   }
+}
+
+/** A PKCS#12 file holds its certificate, and an OpenSSH key has none, so `--cert` is no remedy. */
+function refuseOtherFormat(path: string, ca: string | undefined): void {
+  const problem = keyFormatProblem(
+    { path, bytes: bytesOf(path) },
+    { hasAuthority: ca !== undefined },
+  );
+  if (problem !== undefined) throw new StartError('INVALID_FILE', `${path}: ${problem}`);
 }
 
 /** Deno admits a forged certificate of X.509 version 1, and does not ask for its key. */
@@ -119,12 +130,12 @@ async function issuedCredentials(files: AuthorityFiles, machine: Machine): Promi
     if (!warned.has(line)) machine.warn(line);
     warned.add(line);
   };
-  const read = () => {
-    const renewed = readAuthorityFiles(files, warnOnce);
+  const read = async () => {
+    const renewed = await readAuthorityFiles(files, warnOnce);
     return renewed.ok ? success([renewed.value.trust]) : renewed;
   };
   const watch = watchTrustFiles({ file: files.ca, snapshot, read }, machine.warn);
-  const issued = valueOrThrow(readAuthorityFiles(files, warnOnce), 'INVALID_FILE');
+  const issued = valueOrThrow(await readAuthorityFiles(files, warnOnce), 'INVALID_FILE');
   const { privateKey, certificate, trust } = issued;
   const canSign = privateKey.asymmetricKeyType === 'ed25519';
   return {
@@ -134,8 +145,12 @@ async function issuedCredentials(files: AuthorityFiles, machine: Machine): Promi
   };
 }
 
-/** Empty if the file cannot be read. Also empty for a pipe, which can be read only once. */
 function contentOf(path: string): string {
+  return decodeText(bytesOf(path));
+}
+
+/** Empty if the file cannot be read. Also empty for a pipe, which can be read only once. */
+function bytesOf(path: string): Buffer {
   const read = () => (statSync(path).isFile() ? readUpTo(path, LIMITS.configBytesMax) : undefined);
-  return decodeText(attempt(read) ?? Buffer.alloc(0));
+  return attempt(read) ?? Buffer.alloc(0);
 }

@@ -105,16 +105,16 @@ describe('a secret', () => {
 describe('a file of secrets', () => {
   test('is read again when its symbolic link is swapped, until the node ends', async () => {
     const secretFile = join(scratchFolder(), 'link');
-    const pointTo = (content: string) => {
+    const pointTo = async (content: string) => {
       symlinkSync(fileWith(content), `${secretFile}.new`);
       renameSync(`${secretFile}.new`, secretFile);
-      if (vi.isFakeTimers()) vi.advanceTimersByTime(5_000);
+      if (vi.isFakeTimers()) await vi.advanceTimersByTimeAsync(5_000);
     };
-    pointTo(secret);
+    await pointTo(secret);
     const { changes, stop } = await watch({ secretFile });
-    pointTo(`${secret}\n${nextSecret}`);
+    await pointTo(`${secret}\n${nextSecret}`);
     stop?.();
-    pointTo(nextSecret);
+    await pointTo(nextSecret);
     const labels = changes().map((trusts) => trusts.map(({ label }) => label));
     expect(labels).toEqual([labelsOf(secret, nextSecret)]);
   });
@@ -127,11 +127,11 @@ describe('a file of secrets', () => {
     const secretFile = fileWith(secret);
     const { changes, warnings } = await watch({ secretFile });
     spoil(secretFile);
-    vi.advanceTimersByTime(5_000);
+    await vi.advanceTimersByTimeAsync(5_000);
     expect(changes()).toEqual([]);
     expect(warnings).toEqual([expect.stringContaining('uses what it has read before')]);
     writeFileSync(secretFile, nextSecret);
-    vi.advanceTimersByTime(1_000);
+    await vi.advanceTimersByTimeAsync(1_000);
     expect(changes()).toHaveLength(1);
   });
 
@@ -139,9 +139,9 @@ describe('a file of secrets', () => {
     const secretFile = fileWith(secret);
     const { changes } = await watch({ secretFile });
     writeFileSync(secretFile, secret.slice(0, 40));
-    vi.advanceTimersByTime(500);
+    await vi.advanceTimersByTimeAsync(500);
     writeFileSync(secretFile, secret);
-    vi.advanceTimersByTime(5_000);
+    await vi.advanceTimersByTimeAsync(5_000);
     expect(changes()).toEqual([]);
   });
 });
@@ -330,10 +330,11 @@ describe('with --ca', async () => {
     const renewed = await createIssued('Ed25519', 'member', root);
     const { changes } = await watch(files);
     writeFileSync(files.cert, renewed.cert);
-    vi.advanceTimersByTime(1_000);
+    await vi.advanceTimersByTimeAsync(1_000);
     expect(changes()).toEqual([]);
     writeFileSync(files.key, renewed.key);
-    vi.advanceTimersByTime(1_000);
+    await vi.advanceTimersByTimeAsync(1_000);
+    await vi.waitUntil(() => changes().length > 0);
     const { privateKey } = await makeCredentials();
     expect(changes()[0]?.[0]?.identityOf(privateKey).chain.trim()).toBe(renewed.cert.trim());
   });

@@ -50,7 +50,8 @@ export function readExactTextFile(path: string, use: FileUse): Result<string, st
   return decoded.ok ? success(decoded.value.text) : failure(`${path}: it ${legacyFix}`);
 }
 
-function readBytes(path: string, use: FileUse): Result<Buffer, string> {
+/** The same, for a file that may turn out to be binary. */
+export function readBytes(path: string, use: FileUse): Result<Buffer, string> {
   let bytes: Buffer;
   try {
     bytes = readUpTo(path, LIMITS.configBytesMax);

@@ -51,12 +51,14 @@ export function trustOfSecret(secret: string): Trust {
 /** Polling also notices what file events miss: a swapped symbolic link, or a bind mount. */
 const pollMs = 1_000;
 
+type Reading = Result<readonly Trust[], string>;
+
 export interface TrustFiles {
   /** The file that log records name. */
   readonly file: string;
   /** The contents of all files. It is cheap, and differs whenever `read` may differ. */
   readonly snapshot: () => string;
-  readonly read: () => Result<readonly Trust[], string>;
+  readonly read: () => Reading | Promise<Reading>;
 }
 
 /** Files that are missing or invalid change nothing, and cause one warning. */
@@ -67,19 +69,23 @@ export function watchTrustFiles(
   let applied = snapshot();
   let previous = applied;
   return (onChange) => {
-    const timer = realTime
-      .setInterval(() => {
-        const current = snapshot();
-        // Files that are being written must first stay the same for one interval.
-        const isSettled = current === previous;
-        previous = current;
-        if (!isSettled || current === applied) return;
-        applied = current;
-        const trusts = read();
-        if (trusts.ok) onChange(trusts.value, file);
-        else warn(`${trusts.error}; until then, this node uses what it has read before`);
-      }, pollMs / 2)
-      .unref();
-    return () => realTime.clearInterval(timer);
+    let isWatching = true;
+    const poll = async () => {
+      const current = snapshot();
+      // Files that are being written must first stay the same for one interval.
+      const isSettled = current === previous;
+      previous = current;
+      if (!isSettled || current === applied) return;
+      applied = current;
+      const trusts = await read();
+      if (!isWatching || applied !== current) return;
+      if (trusts.ok) onChange(trusts.value, file);
+      else warn(`${trusts.error}; until then, this node uses what it has read before`);
+    };
+    const timer = realTime.setInterval(() => void poll(), pollMs / 2).unref();
+    return () => {
+      isWatching = false;
+      realTime.clearInterval(timer);
+    };
   };
 }

@@ -3,14 +3,16 @@
  * tell the user at once why the other nodes would refuse this node's certificate.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
-import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { failure, type Result, success } from '@hearsay/common/result';
 import type { FileUse } from '../files/text-file.js';
 import { realTime } from '../system/real-time.js';
 import type { Trust } from './admission.js';
 import { type Certificates, chainOf, hasIssued, isRoot, nameOf } from './chains.js';
+import { contextOptions } from './context-options.js';
 import { isValidAt } from './credentials.js';
 import { describeValidity, readCertificates, readKeyPair } from './credentials-file.js';
+import { signingRequestHint } from './new-key-hints.js';
+import { type TlsRefusal, tryHandshake } from './trial-handshake.js';
 
 export interface AuthorityFiles {
   readonly ca: string;
@@ -30,11 +32,11 @@ const authorityUse: FileUse = { flag: '--ca', content: 'certificates', createHin
 /** The extended key usages serverAuth and clientAuth. Every node both accepts and dials. */
 const neededUsages = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
-/** The error is one line. Never throws. */
-export function readAuthorityFiles(
+/** The error is one line. Never rejects. */
+export async function readAuthorityFiles(
   { ca, key, cert }: AuthorityFiles,
   warn: (line: string) => void,
-): Result<Issued, string> {
+): Promise<Result<Issued, string>> {
   const authorities = readCertificates(ca, authorityUse);
   if (!authorities.ok) return authorities;
   const pair = readKeyPair(key, cert, { warn, createHint, isAnyType: true });
@@ -55,18 +57,35 @@ export function readAuthorityFiles(
   // Another node may trust only the root, and then needs the intermediates of both files.
   const intermediates = [...ownChain, ...certificates].filter((one) => !isRoot(one));
   const chain = [...new Set([certificate, ...intermediates].map(String))].join('');
-  const pem = privateKey.export({ type: 'pkcs8', format: 'pem' });
-  if (attempt(() => createSecureContext({ key: pem, cert: chain, ca: [] })) === undefined) {
-    return refuse('TLS refuses this certificate, probably for a weak key: get a new one');
-  }
+  const trusted = authorities.value.map(String);
+  const trial = await tryHandshake(contextOptions({ privateKey, chain }, trusted));
+  if (!trial.ok) return failure(describeRefusal(trial.error, { ca, key, cert }, privateKey));
   const trust: Trust = {
     label: 'ca',
-    authorities: authorities.value.map(String),
+    authorities: trusted,
     identityOf: () => ({ privateKey, chain }),
     ownChain,
     onAdmitted: watchBranches(ca, authorities.value, certificate, warn),
   };
   return success({ privateKey, certificate, trust });
+}
+
+function describeRefusal(
+  { of, reason }: TlsRefusal,
+  files: AuthorityFiles,
+  key: KeyObject,
+): string {
+  if (of === 'key')
+    return `${files.key}: TLS 1.3 cannot use this key (${describeKey(key)}): ${signingRequestHint}`;
+  const problem = `TLS refuses this certificate or its authority in ${files.ca} (${reason})`;
+  return `${files.cert}: ${problem}: ask your certificate authority for one without this fault`;
+}
+
+function describeKey({ asymmetricKeyType, asymmetricKeyDetails = {} }: KeyObject): string {
+  const { namedCurve, modulusLength } = asymmetricKeyDetails;
+  const type = `key type ${asymmetricKeyType ?? 'unknown'}`;
+  if (namedCurve !== undefined) return `${type}, curve ${namedCurve}`;
+  return modulusLength === undefined ? type : `${type}, ${modulusLength} bits`;
 }
 
 function problemOf(chain: Certificates): string | undefined {

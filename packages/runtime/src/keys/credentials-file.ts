@@ -7,20 +7,22 @@ import { accessSync, closeSync, constants, openSync, statSync, writeSync } from 
 import { resolve } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { errorCodeOf } from '../files/system-error.js';
-import { type FileUse, readTextFile } from '../files/text-file.js';
-import { typedCommand } from '../process/typed-command.js';
+import { decodeText } from '../files/text-encoding.js';
+import { type FileUse, readBytes } from '../files/text-file.js';
 import { removePath } from '../system/files.js';
 import { realTime } from '../system/real-time.js';
 import { system } from '../system/system.js';
 import type { Certificates } from './chains.js';
 import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
-
-const keygenHint = () => `create a pair with ${typedCommand('peer keygen')}`;
+import { certificateFormatProblem, exchangedFilesText, keyFormatProblem } from './key-formats.js';
+import { keygenHint } from './new-key-hints.js';
 
 interface KeyRules {
   /** Receives a line if other users can read the key but it is still accepted. */
   readonly warn: (line: string) => void;
   readonly createHint?: string;
+  /** How to keep a key that is not an Ed25519 key. */
+  readonly otherTypeHint?: string;
   /** Whether other keys than Ed25519 keys are accepted. */
   readonly isAnyType?: boolean;
 }
@@ -31,16 +33,19 @@ export function readCredentials(
   certificateFile: string,
   warn: KeyRules['warn'] = () => {},
 ): Result<Credentials, string> {
-  const pair = readKeyPair(keyFile, certificateFile, { warn });
+  const otherTypeHint =
+    'or, to keep an RSA or P-256 pair, add --ca FILE with the certificate of its authority, or ' +
+    'with the self-signed certificates of all nodes';
+  const pair = readKeyPair(keyFile, certificateFile, { warn, otherTypeHint });
   if (!pair.ok) return pair;
   const [certificate] = pair.value.certificates;
   const identity = verifyCertificate(certificate, realTime.wallMs());
   if (identity.ok) return success(credentialsOf(pair.value.privateKey, certificate));
   const problem =
     identity.error === 'certificate-forged'
-      ? 'this certificate is not signed by its own key'
-      : `this certificate ${describeValidity(certificate)}`;
-  return failure(`${certificateFile}: ${problem}: ${keygenHint()}`);
+      ? 'is not signed by its own key: add --ca FILE with the certificate of its authority, or'
+      : `${describeValidity(certificate)}:`;
+  return failure(`${certificateFile}: this certificate ${problem} ${keygenHint()}`);
 }
 
 /** The two files may be the same. The key's own certificate is the first of the result. */
@@ -66,35 +71,39 @@ export function readKeyPair(
 }
 
 export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, string> {
-  const { warn, createHint = keygenHint(), isAnyType = false } = rules;
-  const text = readTextFile(keyFile, { flag: '--key', content: 'private key', createHint });
-  if (!text.ok) return text;
+  const { warn, createHint = keygenHint(), otherTypeHint, isAnyType = false } = rules;
+  const bytes = readBytes(keyFile, { flag: '--key', content: 'private key', createHint });
+  if (!bytes.ok) return bytes;
   const refuse = (problem: string) => failure(`${keyFile}: ${problem}`);
-  const [pem = ''] = pemBlocks(text.value, 'PRIVATE KEY');
-  if (pem === '' && pemBlocks(text.value, 'CERTIFICATE').length > 0) {
-    return refuse('this is a certificate, not a key: exchange --key and --cert');
-  }
+  const text = decodeText(bytes.value);
+  const [pem = ''] = pemBlocks(text, 'PRIVATE KEY');
+  if (pem === '' && pemBlocks(text, 'CERTIFICATE').length > 0) return refuse(exchangedFilesText);
   const worldReadable = isWorldReadable(keyFile);
   if (!worldReadable.ok) return worldReadable;
   if (worldReadable.value) {
     warn(`${keyFile}: all users of this machine or container can read this private key`);
   }
-  if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(pem)) {
-    return refuse('this key has a password, which is not supported: save it without one');
-  }
   const key = attempt(() => createPrivateKey(pem));
-  if (key === undefined) return refuse(`this is not a PEM private key: ${createHint}`);
+  if (key === undefined) {
+    const problem = keyFormatProblem(
+      { path: keyFile, bytes: bytes.value },
+      { hasAuthority: isAnyType },
+    );
+    return refuse(problem ?? `this is not a PEM private key: ${createHint}`);
+  }
   if (isAnyType || key.asymmetricKeyType === 'ed25519') return success(key);
-  return refuse(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
+  const remedy = otherTypeHint === undefined ? createHint : `${createHint}; ${otherTypeHint}`;
+  return refuse(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${remedy}`);
 }
 
 export function readCertificates(path: string, use: FileUse): Result<Certificates, string> {
-  const text = readTextFile(path, use);
-  if (!text.ok) return text;
-  const blocks = pemBlocks(text.value, 'CERTIFICATE');
+  const bytes = readBytes(path, use);
+  if (!bytes.ok) return bytes;
+  const blocks = pemBlocks(decodeText(bytes.value), 'CERTIFICATE');
   const [first, ...others] = attempt(() => blocks.map((one) => new X509Certificate(one))) ?? [];
   if (first !== undefined) return success([first, ...others]);
-  return failure(`${path}: this is not a PEM certificate: ${use.createHint}`);
+  const problem = certificateFormatProblem({ path, bytes: bytes.value }, use.flag);
+  return failure(`${path}: ${problem ?? `this is not a PEM certificate: ${use.createHint}`}`);
 }
 
 /** The blocks of one kind, without the text that tools write between them. */

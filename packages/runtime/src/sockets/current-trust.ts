@@ -6,7 +6,7 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { Admission, Trust } from '../keys/admission.js';
-import { asTrustAnchor } from '../keys/chains.js';
+import { contextOptions } from '../keys/context-options.js';
 import type { ExpiryWatch } from '../keys/expiry-watch.js';
 import { realTime, type Timer } from '../system/real-time.js';
 
@@ -108,19 +108,4 @@ export class CurrentTrust {
   isCurrent({ authorities }: Trust): boolean {
     return authorities.every((authority) => this.authorities.has(authority));
   }
-}
-
-/** The list of authorities replaces those of the system, also if it is empty. */
-export function contextOptions(
-  { privateKey, chain }: ReturnType<Trust['identityOf']>,
-  authorities: readonly string[],
-): SecureContextOptions {
-  const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
-  return {
-    key,
-    cert: chain,
-    ca: authorities.map(asTrustAnchor),
-    allowPartialTrustChain: true,
-    minVersion: 'TLSv1.3',
-  };
 }

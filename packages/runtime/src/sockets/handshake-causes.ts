@@ -3,6 +3,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { CertificateFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { expiryMsOf } from '../keys/chains.js';
+import { verifyMessageOf } from '../keys/verify-message.js';
 import { realTime } from '../system/real-time.js';
 
 /** Why an authority of `--ca` has not admitted the certificate of this connection. */
@@ -18,9 +19,7 @@ export function certificateFailureOf(
       : 'authority-expired';
   if (/ISSUER|SIGNATURE|SELF_SIGNED|UNTRUSTED/.test(code)) return 'unknown-authority';
   // Node has no code for a weak key, and the same code for a wrong usage and a wrong issuer.
-  const { _handle: tls } = socket as { _handle?: { verifyError?(): Error | null } };
-  const message = tls?.verifyError?.()?.message ?? '';
-  if (/too weak|too small/.test(message)) return 'certificate-weak';
+  if (/too weak|too small/.test(verifyMessageOf(socket))) return 'certificate-weak';
   return code === 'INVALID_PURPOSE' ? 'certificate-usage' : 'certificate-invalid';
 }
 

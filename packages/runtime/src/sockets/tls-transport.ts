@@ -38,6 +38,7 @@ import {
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
 import { hasIssued, isRoot } from '../keys/chains.js';
+import { contextOptions } from '../keys/context-options.js';
 import {
   type Credentials,
   fingerprintOfKey,
@@ -48,7 +49,7 @@ import { ExpiryWatch } from '../keys/expiry-watch.js';
 import { issueCertificate } from '../keys/x509.js';
 import { realTime } from '../system/real-time.js';
 import { serverNameOf } from './client-hello.js';
-import { CurrentTrust, contextOptions, type TrustEvents } from './current-trust.js';
+import { CurrentTrust, type TrustEvents } from './current-trust.js';
 import { certificateFailureOf, handshakeFailureOf } from './handshake-causes.js';
 import { type Greeting, PendingHandshakes } from './pending-handshakes.js';
 import type { ConnectCallback, ReadySocket, Transport } from './transport.js';

@@ -4,9 +4,9 @@ import type { Address } from '@hearsay/common/address';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../../../../test/kit/until.js';
 import { type Trust, trustOfSecret } from '../../src/keys/admission.js';
+import { contextOptions } from '../../src/keys/context-options.js';
 import { type Credentials, makeCredentials, newKey } from '../../src/keys/credentials.js';
 import { newSecret } from '../../src/keys/secrets.js';
-import { contextOptions } from '../../src/sockets/current-trust.js';
 import { connectClient, openNode } from '../observed-node.js';
 
 const [red, green, blue] = [1, 2, 3].map(() => trustOfSecret(newSecret())) as [Trust, Trust, Trust];

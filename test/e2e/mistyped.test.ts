@@ -85,7 +85,7 @@ test.each([
   ['peer --count 3', '--gossip-count 3'],
   ['peer --for 5s', undefined],
   ['peer --nohistory', undefined],
-  ['hearsay mesh --host 127.0.0.1', undefined],
+  ['hearsay mesh --advertise 127.0.0.1', undefined],
   ['lab start --port 6001', undefined],
   ['lab study --quiet', undefined],
   ['hearsay test', undefined],

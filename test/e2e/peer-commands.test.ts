@@ -67,11 +67,33 @@ describe('hearsay mesh', () => {
     expect(second.output).toContain('livenessIntervalMs=3000');
   });
 
-  test('has five options, a period of 5 s and port 8080', async () => {
+  test('with --quiet prints nothing, and with --known-peers rejoins without --connect', async () => {
+    const folder = scratchFolder();
+    await start(folder, 'peer keygen').ended;
+    const [one, other] = [await freePort(), await freePort()];
+    await start(folder, `mesh --port ${one}`).printed('peer-started');
+    const files = '--key peer.key --cert peer.crt --known-peers known';
+    const member = `mesh --host 127.0.0.1 --port ${other} ${files}`;
+    const joined = ` neighbor neighbor=127.0.0.1:${one} `;
+    const quiet = start(folder, `${member} --connect ${one} --quiet`);
+    await expect.poll(() => logOf(folder, other)).toContain(joined);
+    await quiet.end();
+    expect(quiet.output).toBe('');
+    expect(readFileSync(join(folder, 'known'), 'utf8')).toContain(`127.0.0.1:${one}`);
+    await start(folder, member).printed(joined);
+  });
+
+  test('listens on the IP of --host', async () => {
+    // No machine has this address, so the error shows it.
+    await start(scratchFolder(), 'mesh --host 192.0.2.7').printed('192.0.2.7:8080', 'output');
+  });
+
+  test('has eight options, a period of 5 s and port 8080', async () => {
     const help = start(scratchFolder(), 'mesh --help');
     await help.ended;
     const flags = help.output.match(/(?<=^ {2})--[a-z-]+(?= <)/gm);
-    expect(flags).toEqual(['--period', '--port', '--connect', '--key', '--cert']);
+    expect(flags).toEqual('--period --port --host --connect --key --cert --known-peers'.split(' '));
+    expect(help.output).toContain('  --quiet ');
     // No machine has this address, so the error names the default port without taking it.
     const atDefault = start(scratchFolder(), 'mesh', { HEARSAY_HOST: '192.0.2.1' });
     await atDefault.printed('192.0.2.1:8080', 'output');

@@ -7,7 +7,7 @@ test('every event that a command of log-files.md searches for is one of RECORDS'
   const { blocks } = new Markdown('docs/guides/log-files.md');
   const commands = blocks.flatMap(({ info, lines }) => (info === 'sh logs' ? lines : []));
   const events = commands.flatMap(
-    (line) => /(?:E '|awk '\/) \(?([a-z|-]+)/.exec(line)?.[1]?.split('|') ?? [],
+    (line) => /(?:[Eh] ' |== "|\] )\(?([a-z|-]+)/.exec(line)?.[1]?.split('|') ?? [],
   );
   expect(events.length).toBeGreaterThan(6);
   expect(events.filter((event) => !isEventName(event))).toEqual([]);

@@ -34,6 +34,8 @@ const meshPorts = ['8080', '8081', '8082'];
 const clientPort = '7000';
 /** The peer that the first lesson kills. */
 const killedPort = '6003';
+/** The start of a message's hash in a command. */
+export const documentedHash = /hash=[0-9a-f]{6}(?![0-9a-f])/;
 
 /** The session of one user. */
 export class Session {
@@ -149,6 +151,13 @@ export class DocumentNetwork extends Session {
         this.records('listed').some((record) => record.peer === peer.address),
       );
     }
+  }
+
+  /** The hash in a command stands for that of the second message of the peer at 6002. */
+  override localize(text: string): string {
+    const own = `:${ip}:${this.ports.get('6002')}:GOSSIP2`;
+    const made = this.records('gossip-made').find(({ message }) => message.endsWith(own));
+    return super.localize(text).replace(documentedHash, `hash=${made?.hash.slice(0, 6)}`);
   }
 
   /** One more peer comes and is killed; done when it is removed and gossip has gone round. */

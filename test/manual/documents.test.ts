@@ -8,11 +8,12 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseLogLine } from '@hearsay/common/log/log-line';
+import { formatLogLine, parseLogLine } from '@hearsay/common/log/log-line';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { isWindows } from '@hearsay/runtime/system/system';
 import { describe, expect, test } from 'vitest';
 import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
-import { DocumentNetwork, Session } from '../e2e/documents-harness.js';
+import { DocumentNetwork, documentedHash, Session } from '../e2e/documents-harness.js';
 import { documents } from '../markdown.js';
 
 /** What a long-running command prints when it works, and when Ctrl-C has ended it. */
@@ -59,6 +60,11 @@ function shapeOf(text: string): string {
     .trim()
     .replace(/[0-9a-f]{64}/g, 'SHA')
     .replace(/\d+(\.\d+)?/g, 'N');
+}
+
+/** The same for a line of a search, whose lists of addresses may have any length. */
+function rowShapeOf(line: string): string {
+  return shapeOf(line).replaceAll(',N.N:N', '');
 }
 
 /** Does something beside a peer that shares a folder, as file-sharing.md says to start one. */
@@ -112,7 +118,7 @@ describe('the commands', () => {
 
   const searches = blocksThat('logs').flatMap(([, { commands, place }]) => {
     const output = fenced[fenced.findIndex((block) => block.place === place) + 1];
-    return commands.map((command) => ({ command, shapes: output?.lines.map(shapeOf) ?? [] }));
+    return commands.map((command) => ({ command, shapes: output?.lines.map(rowShapeOf) ?? [] }));
   });
   test('those for logs print what is shown below them', async (context) => {
     expect(searches).not.toEqual([]);
@@ -126,9 +132,44 @@ describe('the commands', () => {
       context.skip(needsJson && exit === 127, 'jq is not installed');
       expect(exit, transcript).toBe(0);
       const lines = stdout.trim().split('\n');
-      const odd = lines.filter((line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)));
+      const odd = lines.filter(
+        (line) => !parseLogLine(line).ok && !shapes.includes(rowShapeOf(line)),
+      );
       expect(odd, transcript).toEqual([]);
     }
+  });
+
+  test('those for a hash follow one message among authors with the same port', async () => {
+    const session = new Session();
+    const ring = ['10.0.0.1:7', '10.0.0.2:7', '[fd00::3]:7'];
+    const logs = ring.map((): LogRecord[] => []);
+    for (const author of ring.keys()) {
+      const hash = `${author}`.repeat(64);
+      // A typed text may look like the fields of another message.
+      const message = `1:${ring[author]}:GOSSIP1:hi ml-entry hash=111111 sentTo=x row=1`;
+      const path = [...ring.slice(author), ...ring.slice(0, author)];
+      for (const [hop, peer] of path.entries()) {
+        const log = logs[ring.indexOf(peer)];
+        const row = { message, hash, from: path[hop - 1] ?? 'self' };
+        if (hop > 0) log?.push({ event: 'gossip-received', ...row });
+        const entry = { event: 'ml-entry', ...row, sentTo: path.slice(hop + 1, hop + 2) } as const;
+        log?.push({ ...entry, row: author + 1 }, entry);
+      }
+    }
+    for (const [n, address] of ring.entries()) {
+      const lines = logs[n]?.map((record) =>
+        formatLogLine({ wallMs: 0, role: 'peer', address, record }),
+      );
+      writeFileSync(join(session.folder, `logs/peerlog_7_${n}.txt`), `${lines?.join('\n')}\n`);
+    }
+    const printed: string[][] = [];
+    for (const { command } of searches.filter((one) => documentedHash.test(one.command))) {
+      const typed = command.replace(documentedHash, 'hash=111111');
+      const { stdout } = await session.run(typed, session.folder);
+      printed.push(stdout.replaceAll('00:00:00.000Z ', '').trim().split('\n').sort());
+    }
+    const hops = ['10.0.0.2:7 -> [fd00::3]:7', '[fd00::3]:7 -> 10.0.0.1:7'];
+    expect(printed).toEqual([hops, ['10.0.0.1:7 -> ""', ...hops]]);
   });
 
   const hasLogrotate = spawnSync('sh', ['-c', 'command -v logrotate']).status === 0;

@@ -3,6 +3,7 @@
  * usual records are cut down to fit 80 columns, but keep what the assignment demands (A13, A14).
  */
 import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
+import { routeOf } from '@hearsay/common/log/message-route';
 import { fieldsOf, type LogRecord, wasRequested } from '@hearsay/common/log/records';
 import { pluralize } from '@hearsay/common/pluralize';
 import { isReceivedPing } from './ping-filter.js';
@@ -22,6 +23,9 @@ const adviceFields = ['remedy', 'mend'];
 
 /** @param hasFile whether a log file has the record. Otherwise the screen keeps all its fields. */
 export function wordsOf(record: LogRecord, ownAddress: string, hasFile: boolean): string[] {
+  // The text of a datagram has a row of its own, and the other fields would only repeat it.
+  if (record.event === 'gossip-received' && record.sentAt !== undefined)
+    return briefWordsOf(record);
   if (record.event !== 'seed-started' && record.event !== 'peer-started')
     return hasFile ? briefWordsOf(record) : allWordsOf(record);
   const [, ...fields] = allWordsOf(record);
@@ -77,13 +81,11 @@ function briefWordsOf(record: LogRecord): string[] {
       const hash = record.hash.slice(0, hashCharacters);
       const signer = record.signer && `signer=${startOf(record.signer)}`;
       const mark = wasRequested in record ? '(requested)' : undefined;
-      return words('got', hash, mark, message, from, signer);
+      const content = record.sentAt === undefined ? message : `dated ${record.sentAt}`;
+      return words('got', hash, mark, content, from, signer);
     }
-    case 'ml-entry': {
-      const { hash, alsoFrom = [], sentTo, skipped } = record;
-      const route = [from, ...alsoFrom, 'to', ...orNone(sentTo)];
-      return words(event, startOf(hash), message, ...route, skipped && `(${skipped})`);
-    }
+    case 'ml-entry':
+      return words(event, startOf(record.hash), message, ...routeOf(record).flat());
     case 'strike': {
       const { neighbor, strikes, reason } = record;
       return words(event, `neighbor=${neighbor}`, `strikes=${strikes}`, reason && `(${reason})`);

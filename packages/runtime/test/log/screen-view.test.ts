@@ -99,6 +99,24 @@ test('liveness messages and new rows of the message list are only in the file', 
   expect(screen).toEqual([`ml-entry 012345678… ${header} from ${from} to no peer`]);
 });
 
+test('a row of the message list keeps the first sender apart from later copies', async () => {
+  const [early, crossed] = ['127.0.0.1:6005', '127.0.0.1:6006'];
+  const route = { from, sentTo: [peer, crossed], alsoFrom: [early], crossedWith: [crossed] };
+  const { screen } = await outputOf([{ event: 'ml-entry', hash, message: 'm', ...route }]);
+  expect(screen).toEqual([
+    `ml-entry 012345678… m from ${from} to ${peer} ${crossed} later copies from ${early} ${crossed}`,
+  ]);
+});
+
+test.each([
+  ['with', {}],
+  ['without', { dir: '' }],
+])('a terminal %s a log file shows the text of a datagram once', async (_, more) => {
+  const sentAt = '01/02/2026 09:30:00';
+  const { screen } = await outputOf([received(`${sentAt}hi`, { sentAt, text: 'hi' })], true, more);
+  expect(screen).toEqual([`via ${from}: hi`, `got 012345 dated ${sentAt} from ${from}`]);
+});
+
 describe('a terminal of 80 columns', () => {
   async function rowsOf(record: LogRecord, dir = scratchFolder()) {
     const out = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });

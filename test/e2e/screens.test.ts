@@ -13,6 +13,50 @@ function inTerminal(folder: string, line: string): Program {
   return new Program(['script', '-qfec', command, '/dev/null'], { cwd: folder, variables });
 }
 
+/** An interactive shell, in which `$SEED` starts the only seed of config.txt. */
+async function shellForSeed() {
+  const folder = scratchFolder();
+  writeFileSync(join(folder, 'config.txt'), `127.0.0.1:${await freePort()}`);
+  const variables = { SEED: commands.seed.join(' '), NO_COLOR: '1', TERM: 'dumb' };
+  const command = ['script', '-qfec', 'bash --norc --noprofile -i', '/dev/null'];
+  const shell = new Program(command, { cwd: folder, variables });
+  const type = async (keys: string, answer: string) => {
+    shell.stdout = '';
+    shell.child.stdin.write(keys);
+    await shell.printed(answer);
+  };
+  return { folder, type };
+}
+
+test("a seed's terminal answers /peers and /help, also after Ctrl-D", async (context) => {
+  skipFor(context, whyMissing('script'));
+  const { folder, type } = await shellForSeed();
+  await type('$SEED\n', 'seed-started');
+  await type('/peers\n', '0 peers listed');
+  const port = await freePort();
+  inTerminal(folder, `peer --port ${port}`);
+  await type('', 'listed peer=');
+  await type('/peers\n', `1 peer listed\r\n127.0.0.1:${port}\r\n`);
+  await type('\x04/help\n', 'the Peer List of this seed');
+  await type('\x03', 'stopped reason=SIGINT');
+});
+
+test('a seed in the background leaves the keys to the shell, and keeps running', async (context) => {
+  skipFor(context, whyMissing('script'));
+  const { folder, type } = await shellForSeed();
+  // While a command runs, the next line waits in the terminal, where a reading seed would meet it.
+  const expectRunning = () => type('$SEED --version\njobs\n', 'Running');
+  await type('$SEED &\n', 'seed-started');
+  await expectRunning();
+  await type('fg\n/peers\n', '0 peers listed');
+  await type('\x1a', 'Stopped');
+  await type('bg\n', '$SEED &');
+  inTerminal(folder, `peer --port ${await freePort()}`);
+  await type('', 'listed peer=');
+  await expectRunning();
+  await type('kill %1\n', 'stopped reason=SIGTERM');
+});
+
 test('a mesh member shows its own pings and those of its neighbor', async (context) => {
   skipFor(context, whyMissing('script'));
   const folder = scratchFolder();

@@ -38,6 +38,11 @@ export const PEER_LIMITS = {
    * `refreshBackoffMsMax`.
    */
   refreshBackoffMs: 250,
+  /**
+   * Milliseconds for which `/seeds` waits for new lists, and after which it asks again. With the
+   * regular refreshes, this stays below a seed's `listRequestsPerSecondMax`.
+   */
+  askedListsMs: 500,
   /** Dead-peer reports that are kept while no seed can be reached. */
   reportsPendingMax: 64,
 

@@ -19,6 +19,7 @@ import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
+import { readTypedLines } from './cli/typed-lines.js';
 import type { ControlSocket } from './control/listen-for-control.js';
 import { NodeLog } from './log/node-log.js';
 import type { LogFormat } from './log/record-file.js';
@@ -95,7 +96,7 @@ class NodeRun {
     private setup: NodeSetup,
     private readonly options: RunOptions,
   ) {
-    // Seeds have no commands.
+    // A seed takes commands without a prompt.
     this.hasUser = setup.role === 'peer' && isInteractive(process.stdin);
     this.mover = options.move && this.moverFor(options.move);
   }
@@ -115,6 +116,7 @@ class NodeRun {
     if (isStartedByNpm(this.setup.role)) onParentExit(() => this.stop('parent-ended'));
     if (this.hasUser) this.openPrompt();
     else if (this.options.stdin) this.readInput();
+    else if (role === 'seed') readTypedLines((line) => this.enterLine(line));
     else discardInput();
     await this.openControl();
   }
@@ -213,18 +215,17 @@ class NodeRun {
 
   /** Answers the user, or the program that writes to standard input. */
   private print(lines: readonly string[]): void {
-    if (!this.hasUser && !this.options.stdin) return;
+    const isForPerson = this.hasUser || this.setup.role === 'seed';
+    if (!isForPerson && !this.options.stdin) return;
     const text = lines.map((line) => `${line}\n`).join('');
     // A program that reads JSON cannot read answers in between.
-    if (this.hasUser || this.options.logFormat === 'text') this.screen.print(text);
+    if (isForPerson || this.options.logFormat === 'text') this.screen.print(text);
     else writeToStderr(text);
   }
 
   private openPrompt(): void {
     this.prompt = new Prompt(process.stdin, this.screen, {
-      lineEntered: (line) => {
-        if (!this.isEnding) this.node?.lineEntered(line);
-      },
+      lineEntered: (line) => this.enterLine(line),
       interrupted: () => this.onInterrupt(),
       ended: () => this.stop('Ctrl-D'),
       terminalClosed: () => this.onHangUp(),
@@ -234,9 +235,11 @@ class NodeRun {
   /** Reads commands from another program. The node continues after the input ends. */
   private readInput(): void {
     const lines = createInterface({ input: process.stdin });
-    lines.on('line', (line) => {
-      if (!this.isEnding) this.node?.lineEntered(line);
-    });
+    lines.on('line', (line) => this.enterLine(line));
+  }
+
+  private enterLine(line: string): void {
+    if (!this.isEnding) this.node?.lineEntered(line);
   }
 
   /** Ctrl-C. A second one exits at once. */

@@ -36,6 +36,7 @@ import { SEED_LIMITS } from './limits.js';
 import { Membership, type SeedContext } from './membership/membership.js';
 import { classicListText } from './membership/peer-list.js';
 import type { RegisteredPeer } from './membership/registered-peer.js';
+import { answerTo } from './seed-console.js';
 import { type SeedSettings, seedDefaults } from './settings.js';
 import { type SeedStore, StoreWriter } from './store/store-writer.js';
 import { MajorityMembership } from './voting/majority-membership.js';
@@ -153,7 +154,10 @@ export class Seed extends BaseNode {
     this.membership.restartProbes();
   }
 
-  protected onInputLine(): void {}
+  protected onInputLine(line: string): void {
+    const answer = answerTo(line, this.status());
+    if (answer.length > 0) this.runtime.print(answer);
+  }
 
   override batchEnded(): void {
     this.store?.sync();

@@ -2,21 +2,20 @@
  * Parses lines typed in the terminal. A line that starts with `/` is a command, any other a
  * message. `//` begins a message that starts with `/`.
  */
-import { controlCharacterPattern } from '@hearsay/common/control-characters';
-import { suggestNames } from '@hearsay/common/suggest-names';
+import { typedTextOf, type UnknownCommand, unknownCommand } from '@hearsay/common/typed-line';
 
 const withoutArgument = ['peers', 'seeds', 'files', 'ml', 'log', 'help', 'leave', 'quit'] as const;
 
 export type ConsoleCommand =
   | { readonly kind: 'nothing' | (typeof withoutArgument)[number] }
   | { readonly kind: 'gossip' | 'forget' | 'search' | 'get'; readonly text: string }
-  | { readonly kind: 'unknown'; readonly name: string; readonly suggestions: readonly string[] };
+  | UnknownCommand;
 
 export const helpLines: readonly string[] = [
   'any text         sends it to the network (// for a text that begins with /)',
   '/peers           neighbors with their strikes, and other known peers',
-  '/seeds           seeds, and whether this peer is registered there',
-  '/ml              Message List: hash, message, sender, receivers',
+  '/seeds           seeds, the registrations, and how many peers each lists',
+  '/ml              Message List: message, first sender, receivers, later copies',
   '/search NAME     finds the peers that have a file',
   '/get NAME        fetches a file into the folder that this peer shares',
   '/files           shared files, and other peers that share',
@@ -26,24 +25,13 @@ export const helpLines: readonly string[] = [
   '/quit            ends at once, like Ctrl-C: other peers see a crash',
 ];
 
-/** Joiners, soft hyphens and the like do not count as visible. */
-const visibleCharacter = /[^\s\p{Default_Ignorable_Code_Point}]/u;
-
 /**
- * Bidirectional control characters are removed, and other control characters become spaces. Never
- * throws.
- *
+ * Never throws.
  * @param help the lines of the commands that may be suggested for an unknown one.
  */
 export function parseCommand(line: string, help = helpLines): ConsoleCommand {
-  const text = line
-    .replace(controlCharacterPattern, (character) =>
-      /\p{Bidi_Control}/u.test(character) ? '' : ' ',
-    )
-    .trim()
-    // Chinese and Japanese keyboards produce a wide slash.
-    .replace(/^／/, '/');
-  if (!visibleCharacter.test(text)) return { kind: 'nothing' };
+  const text = typedTextOf(line);
+  if (text === undefined) return { kind: 'nothing' };
   if (!text.startsWith('/')) return { kind: 'gossip', text };
   if (text.startsWith('//')) return { kind: 'gossip', text: text.slice(1) };
   const [, address] = /^\/forget\s*(\S*)$/i.exec(text) ?? [];
@@ -54,8 +42,5 @@ export function parseCommand(line: string, help = helpLines): ConsoleCommand {
     return { kind: what.toLowerCase() as 'search' | 'get', text: name };
   }
   const kind = withoutArgument.find((name) => `/${name}` === text.toLowerCase());
-  if (kind !== undefined) return { kind };
-  const [, word = ''] = /^\/\s*(\S*)/.exec(text.toLowerCase()) ?? [];
-  const commandNames = ['/help', ...help.flatMap((row) => /^\/\w+/.exec(row) ?? [])];
-  return { kind: 'unknown', name: text, suggestions: suggestNames(`/${word}`, commandNames) };
+  return kind === undefined ? unknownCommand(text, help) : { kind };
 }

@@ -2,7 +2,9 @@
 
 import { formatAddress, parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
+import { routeOf } from '@hearsay/common/log/message-route';
 import { pluralize } from '@hearsay/common/pluralize';
+import { describeUnknown } from '@hearsay/common/typed-line';
 import type { PeerContext } from '../context.js';
 import type { Gossip } from '../gossip/gossip.js';
 import type { MessageList } from '../gossip/message-list.js';
@@ -59,7 +61,7 @@ export class PeerConsole {
       case 'help':
         return this.help();
       case 'seeds':
-        return this.parts.discovery.describe();
+        return this.describeSeeds();
       case 'peers':
         return this.describePeers();
       case 'files':
@@ -73,11 +75,8 @@ export class PeerConsole {
       case 'search':
       case 'get':
         return this.searchOrFetch(command.kind, command.text);
-      case 'unknown': {
-        const { name, suggestions } = command;
-        const guess = suggestions.length === 0 ? '' : ` Did you mean ${suggestions.join(' or ')}?`;
-        return [`unknown command ${name}.${guess} /help lists all commands`];
-      }
+      case 'unknown':
+        return [describeUnknown(command)];
     }
     if (command.kind === 'leave') this.parts.leave();
     if (command.kind === 'quit') this.parts.stopping('quit');
@@ -111,12 +110,19 @@ export class PeerConsole {
     if (!this.parts.context.settings.quiet) return [];
     return [
       `${pluralize(this.parts.messages.size, 'message')}, the newest ${rows.length}:`,
-      ...rows.map(({ hash, message, from, alsoFrom = [], sentTo, skipped }) => {
-        const to = sentTo.join(' ') || 'no neighbor';
-        const row = `${hash}  ${quote(message)}  from ${[from, ...alsoFrom].join(' ')}  to ${to}`;
-        return skipped === undefined ? row : `${row}  (${skipped})`;
+      ...rows.map((row) => {
+        const route = routeOf(row).map((phrase) => phrase.join(' '));
+        return [row.hash, quote(row.message), ...route].join('  ');
       }),
     ];
+  }
+
+  /** A list can be a minute old, so the answer waits for new lists. */
+  private describeSeeds(): string[] {
+    const { context, discovery } = this.parts;
+    if (discovery.withNewLists === undefined) return discovery.describe();
+    discovery.withNewLists(() => context.runtime.print(discovery.describe()));
+    return [];
   }
 
   private describePeers(): string[] {

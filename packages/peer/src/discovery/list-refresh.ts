@@ -10,7 +10,11 @@ export class ListRefresh {
   private readonly refreshTimer: Timer;
   private readonly earlyRefreshTimer: Timer;
   private refreshedAtMs = Number.NEGATIVE_INFINITY;
+  private askedAtMs = Number.NEGATIVE_INFINITY;
   private needsPeers = false;
+  /** The callbacks of `withNewLists` that wait for the seeds. */
+  private readonly waiting: (() => void)[] = [];
+  private readonly waitTimer: Timer;
   /** The pause between refreshes while the peer needs more neighbors. */
   private readonly backoff: Backoff;
 
@@ -22,6 +26,7 @@ export class ListRefresh {
     this.backoff = new Backoff(context.limits.refreshBackoffMs, context.limits.refreshBackoffMsMax);
     this.refreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
     this.earlyRefreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
+    this.waitTimer = context.timers.create(() => this.endWaiting());
   }
 
   /** Begins the regular refreshes, unless they have begun. */
@@ -46,6 +51,31 @@ export class ListRefresh {
     const soonMs = runtime.monotonicMs() + random.jitter(limits.refreshBackoffMs);
     // Other peers can trigger a refresh, so it comes no sooner than a regular one could.
     this.earlyRefreshTimer.set(Math.max(soonMs, this.refreshedAtMs + limits.refreshBackoffMsMax));
+  }
+
+  /** For a user's question. The regular refreshes keep their times. */
+  withNewLists(callback: () => void): void {
+    const { runtime, limits } = this.context;
+    const nowMs = runtime.monotonicMs();
+    // A seed drops requests that come too often, and the peer would then take it for lost.
+    if (nowMs >= this.askedAtMs + limits.askedListsMs) {
+      this.askedAtMs = nowMs;
+      for (const one of this.registrations) if (!one.isRefreshing) one.refresh();
+    }
+    this.waiting.push(callback);
+    if (!this.waitTimer.isSet) this.waitTimer.after(limits.askedListsMs);
+    this.checkAnswers();
+  }
+
+  /** Called when a seed has answered or failed. */
+  checkAnswers(): void {
+    if (this.waiting.length > 0 && !this.isRefreshing) this.endWaiting();
+  }
+
+  /** Calls back at once, with the lists that the peer has. */
+  endWaiting(): void {
+    this.waitTimer.clear();
+    for (const callback of this.waiting.splice(0)) callback();
   }
 
   private scheduleRefresh(): void {

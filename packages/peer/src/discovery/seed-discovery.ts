@@ -103,6 +103,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
 
   /** Waits for all pending lists, because merging long lists is slow. */
   private mergeLists(): void {
+    this.refresh.checkAnswers();
     if (this.hasLeft || this.isJoining || this.refresh.isRefreshing) return;
     if (this.updateMergedList()) this.peer.knownPeersChanged();
     // When a lost majority returns, the peer also tries some of the peers that it could not see.
@@ -160,6 +161,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
   }
 
   stop(): void {
+    this.refresh.endWaiting();
     for (const { peerList } of this.registrations) peerList.log.flush();
     if (!this.hasLeft) this.mergeFinalLists();
     this.unionLog.flush();

@@ -52,12 +52,12 @@ export abstract class SeedTable {
   }
 
   describe(): string[] {
-    const lines = this.registrations.map(({ seed, state, kind, peerList }) => {
-      if (state !== 'registered') return `${seed}  ${state}`;
-      const others = peerList.ids.filter((id) => id !== this.context.selfId);
-      return `${seed}  registered  ${kind}  lists ${others.length}`;
-    });
+    const lines = this.registrations.map(describeRegistration);
     return [`${this.registeredSeeds.length} registered, ${this.needed} needed`, ...lines];
+  }
+
+  withNewLists(callback: () => void): void {
+    this.refresh.withNewLists(callback);
   }
 
   setNeedsPeers(needsPeers: boolean): void {
@@ -105,4 +105,13 @@ export abstract class SeedTable {
     const preferred = found.filter((id) => confirmed.has(id));
     this.peer.foundAfterPartition(preferred.length > 0 ? preferred : found);
   }
+}
+
+/** The count includes this peer, as the seed's own list does. */
+function describeRegistration(registration: Registration): string {
+  const { seed, state, kind, peerList, isRefreshing } = registration;
+  if (state !== 'registered') return `${seed}  ${state}`;
+  const line = `${seed}  registered  ${kind}  lists ${peerList.ids.length}`;
+  if (kind !== 'hearsay') return `${line} (when this peer registered)`;
+  return isRefreshing ? `${line} (an older list: it has not answered yet)` : line;
 }

@@ -36,6 +36,8 @@ export interface Discovery {
   readonly needed?: number;
   /** Lines for `/seeds`. */
   describe(): string[];
+  /** Asks the seeds for their lists, and calls back once they have answered or are overdue. */
+  withNewLists?(callback: () => void): void;
   /** With too few neighbors, lists are requested more often. */
   setNeedsPeers?(needsPeers: boolean): void;
   /** Requests a new list soon. @param peerId a peer that connected but is not in any list yet. */

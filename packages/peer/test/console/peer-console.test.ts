@@ -52,11 +52,13 @@ describe('console commands', () => {
   });
 
   test('/seeds shows the registrations, how many are needed, and the state of the other seeds', () => {
-    const { printedFor } = peerWithConsole();
-    const lines = printedFor('/seeds');
+    const { simulator, peer } = peerWithConsole();
+    peer.type('/seeds');
+    simulator.run({ forMs: 50 });
+    const lines = peer.printed;
     expect(lines[0]).toBe('1 registered, 2 needed');
     expect(lines.slice(1).sort()).toEqual([
-      '127.0.0.1:5001  registered  hearsay  lists 2',
+      '127.0.0.1:5001  registered  hearsay  lists 3',
       '127.0.0.1:5002  retrying',
     ]);
   });

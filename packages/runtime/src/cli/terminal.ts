@@ -3,6 +3,7 @@
  * closed terminal never blocks the node.
  */
 
+import { spawnSync } from 'node:child_process';
 import { constants, openSync, readSync } from 'node:fs';
 import {
   clearScreenDown,
@@ -16,6 +17,7 @@ import { isatty, type ReadStream } from 'node:tty';
 import { LIMITS } from '@hearsay/common/limits';
 import { attempt } from '@hearsay/common/result';
 import { readProcess } from '../process/process-entry.js';
+import { system } from '../system/system.js';
 
 /** Milliseconds between reads of unused input. */
 const pollMs = 1_000;
@@ -31,6 +33,14 @@ const lineBytesMax = 4_096;
 function isInForeground(): boolean | undefined {
   const status = readProcess(process.pid);
   return status === undefined ? undefined : status.group === status.foregroundGroup;
+}
+
+/** The same for macOS. It starts a process, so it is not for polling. */
+function isInForegroundByPs(): boolean | undefined {
+  if (!system.hasUnixTools) return undefined;
+  const { stdout } = spawnSync('ps', ['-o', 'pgid=', '-o', 'tpgid=', '-p', `${process.pid}`]);
+  const [, group, foregroundGroup] = /(\d+)\s+(-?\d+)/.exec(`${stdout}`) ?? [];
+  return group === undefined ? undefined : group === foregroundGroup;
 }
 
 /**
@@ -129,9 +139,14 @@ export interface PromptListener {
   readonly terminalClosed: () => void;
 }
 
-/** Whether a user can type commands; assumed if the system does not tell. */
+/** Whether this process is in the terminal's foreground; assumed if the system does not tell. */
+export function mayReadTerminal(): boolean {
+  return isInForeground() ?? isInForegroundByPs() ?? true;
+}
+
+/** Whether a user can type commands. */
 export function isInteractive(input: ReadStream): boolean {
-  return input.isTTY === true && isInForeground() !== false;
+  return input.isTTY === true && mayReadTerminal();
 }
 
 /** The command prompt, where standard input is a terminal in the foreground. */

@@ -192,6 +192,11 @@ describe('with --ca', async () => {
     await expect(load(files)).rejects.toThrow(error);
   });
 
+  test('a node starts with a new certificate from an authority whose clock is a minute ahead', async () => {
+    const early = await createIssued('EC', 'node', root, { days: [1 / 1_440, 1] });
+    await expect(load(filesOf([early], root))).resolves.toHaveProperty('admission');
+  });
+
   /** Dials, and waits for an event at both nodes. */
   async function connectTo(serverCredentials: Credentials, credentials: Credentials) {
     const server = await openNode(() => {}, { credentials: serverCredentials, ...patience });

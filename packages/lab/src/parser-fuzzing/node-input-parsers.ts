@@ -17,6 +17,7 @@ import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { shardOption } from '@hearsay/runtime/cli/shard';
 import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
+import { certificateFormatProblem, keyFormatProblem } from '@hearsay/runtime/keys/key-formats';
 import { parseSecrets } from '@hearsay/runtime/keys/secrets';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
@@ -89,6 +90,16 @@ export const nodeInputParsers: readonly Parser[] = [
       'peer 127.0.0.1:6001 hearsay\r\npeer [::1]:6002 classic\npeer [::1]:6002 deleted\npeer 1',
       `certificate 127.0.0.1:6001 ${certificate}\n`,
     ].map((lines) => seedDataHeader + lines),
+  },
+  {
+    name: 'key files of other tools',
+    isCostly: true,
+    accepts: (text) => {
+      const file = { path: 'file', bytes: Buffer.from(bytesOf(text)) };
+      const asKey = keyFormatProblem(file, { hasAuthority: true });
+      return (certificateFormatProblem(file, '--ca') ?? asKey) !== undefined;
+    },
+    samples: [textOf(certificateDer), '-----BEGIN PKCS7-----\nMIIB\n-----END PKCS7-----\n'],
   },
   {
     name: 'key files',

@@ -10,6 +10,7 @@ import { freePort } from '../kit/ports.js';
 import { commands, Program } from '../kit/programs.js';
 
 const ip = '127.0.0.1';
+const mixedWarning = /^\w+: config\.txt:2: \S+ is a loopback address, but .*\n$/;
 let folder: string;
 let ports: [number, number];
 
@@ -67,7 +68,7 @@ test('of several entries with its port, a seed takes the one of this machine', a
   config(`203.0.113.1:${ports[0]}`, `localhost:${ports[0]}`);
   const seed = run('seed', '--port', String(ports[0]));
   expect(await logOf('seed', ports[0])).toContain(`[seed ${ip}:${ports[0]}] seed-started`);
-  expect(await stderrOf(seed)).toBe('');
+  expect(await stderrOf(seed)).toMatch(mixedWarning);
 });
 
 test('a seed on a wildcard address does not guess between several entries with its port', async () => {
@@ -121,7 +122,7 @@ test.each(['0.0.0.0', '::'])('a peer does not advertise %s', async (wildcard) =>
 
 test.runIf(externalIp)('a peer on loopback warns if no seed is, and still starts', async () => {
   config(await startExternalSeed(), await startExternalSeed());
-  const peer = run('peer', '--port', String(ports[0]));
+  const peer = run('peer', '--host', ip, '--port', String(ports[0]));
   await logOf('peer', ports[0]);
   expect(await stderrOf(peer)).toMatch(
     /^peer: the seeds are on other machines, .* 127\.0\.0\.1: set --host to .*\n$/,
@@ -147,11 +148,11 @@ test.each([
 );
 
 test.runIf(externalIp).each([
-  ['one seed is', true, []],
-  ['it advertises another address', false, ['--advertise', '203.0.113.3:6001']],
-])('a peer on loopback does not warn if %s', async (_, hasLocalSeed, flags) => {
+  ['one seed is', true, [], mixedWarning],
+  ['it advertises another address', false, ['--advertise', '203.0.113.3:6001'], /^$/],
+])('a peer on loopback does not warn of its IP if %s', async (_, hasLocalSeed, flags, says) => {
   config(await startExternalSeed(), ...(hasLocalSeed ? [`${ip}:${ports[1]}`] : []));
-  const peer = run('peer', '--port', String(ports[0]), ...flags);
+  const peer = run('peer', '--host', ip, '--port', String(ports[0]), ...flags);
   await logOf('peer', ports[0]);
-  expect(await stderrOf(peer)).toBe('');
+  expect(await stderrOf(peer)).toMatch(says);
 });

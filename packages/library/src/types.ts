@@ -99,10 +99,10 @@ interface PeerSettings extends NodeSettings {
   profile: 'course' | 'lan';
   /**
    * IP to listen on. Default: 127.0.0.1, or this machine's IP on the route to the peer's seeds or
-   * contacts if they are all on other machines.
+   * contacts if one of them is on another machine.
    *
-   * With `profile: 'lan'`, one contact on another machine is enough for that, and a peer without
-   * contacts listens on the IP of the default route. Give `'127.0.0.1'` to keep other machines out.
+   * With `profile: 'lan'`, a peer without contacts listens on the IP of the default route. Give
+   * `'127.0.0.1'` to keep other machines out.
    */
   host: string;
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */

@@ -3,7 +3,13 @@
  * used is a {@link StartError}.
  */
 
-import { type Address, formatAddress, isWildcardIp, parseIp } from '@hearsay/common/address';
+import {
+  type Address,
+  formatAddress,
+  isLoopbackIp,
+  isWildcardIp,
+  parseIp,
+} from '@hearsay/common/address';
 import {
   type ConfigProblem,
   type ConfigSeed,
@@ -125,6 +131,7 @@ async function resolveConfig(
   const warnings = config.value.warnings.map((warning) => describe(placeOf, warning));
   const firstLines = new Map<string, ConfigSeed>();
   const contacts: Contact[] = [];
+  const loopbackLines: ConfigSeed[] = [];
   const resolved = config.value.seeds.map(async (seed) => {
     return { seed, found: await ipsOf(seed.host, resolveOptions) };
   });
@@ -141,13 +148,26 @@ async function resolveConfig(
     if (first === undefined) {
       firstLines.set(id, seed);
       contacts.push(contact);
+      // A name with a warning has its own explanation.
+      if (warning === undefined && isLoopbackIp(ips[0] ?? '')) loopbackLines.push(seed);
     } else {
       const problem = { line, text: `${host}:${port}`, fix: duplicateFix(first) };
       warnings.push(describe(placeOf, { code: 'duplicate', ...problem }));
     }
   }
   const seeds = contacts.flatMap((contact) => addressesOf(contact).slice(0, 1));
+  const [local] = loopbackLines;
+  const remote = seeds.find(({ ip }) => !isLoopbackIp(ip) && !isWildcardIp(ip));
+  if (local && remote) warnings.push(`${placeOf(local.line)}: ${mixedWarning(local, remote)}`);
   return success({ seeds, contacts, warnings });
+}
+
+function mixedWarning({ host, port }: ConfigSeed, remote: Address): string {
+  return (
+    `${formatAddress({ ip: host, port })} is a loopback address, but ${formatAddress(remote)} is ` +
+    'not. Peers and seeds on other machines cannot reach a seed on loopback, so the peers may ' +
+    "not find each other: write the IP of each seed's machine"
+  );
 }
 
 function firstWithCount([first = '', ...more]: readonly string[]): string {

@@ -1,4 +1,7 @@
-/** Chooses the IP of a peer that was given none: the one that leads to the other nodes. */
+/**
+ * Chooses the IP of a peer that was given none: the one that leads to the other nodes. One node on
+ * another machine is enough for that, because the nodes of this machine reach such an IP too.
+ */
 
 import { type Address, isIpv6, isLoopbackIp } from '@hearsay/common/address';
 import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
@@ -8,7 +11,7 @@ import type { PeerValues } from '../settings/options.js';
 
 /** `doubt` is a warning, or the error if there is no IP. */
 type Choice = ({ ip: string; doubt?: string } | { ip: undefined; doubt: string }) & {
-  /** Set if the choice would be better once a name resolves. */
+  /** Set if the choice would be better once a name resolves, or once there is a route. */
   awaited?: string | undefined;
 };
 
@@ -31,10 +34,10 @@ export async function chooseIp(
   );
   const remote = known.filter(({ ip }) => !isLoopbackIp(ip));
   const [unresolved] = contacts.flatMap((one) => ('ip' in one || one.ips.length > 0 ? [] : one));
-  const isLocal = choosesIp
-    ? remote.length === 0 && !unresolved && known.some(({ ip }) => ip !== debianOwnIp)
+  const prefersLoopback = choosesIp
+    ? !unresolved && known.some(({ ip }) => ip !== debianOwnIp)
     : remote.length < known.length || contacts.length === 0;
-  if (isLocal) return { ip: host };
+  if (prefersLoopback && remote.length === 0) return { ip: host };
   const own = machine.ownIps?.() ?? [];
   // Kubernetes writes the IP of the cluster's first family first.
   const [namedIp = ''] = machine.namedIps?.().filter((ip) => own.includes(ip)) ?? [];
@@ -48,12 +51,21 @@ export async function chooseIp(
     const toward = await firstRoute(members, machine);
     if (toward !== undefined) return { ip: toward };
   }
-  if (!choosesIp && !unresolved) return { ip: host };
+  if (!choosesIp && prefersLoopback) return { ip: host };
+  if (!choosesIp && !unresolved) return withoutRoute(remote);
   if (prefersIpv6 && unresolved) return { ip: namedIp };
   const choice = await chooseBlindly(host, usableIps(own), machine);
   // Under `lan` the first member must not wait, because its name appears only when it is ready.
   const waits = unresolved && choice.doubt !== undefined && !(choosesIp && choice.ip !== undefined);
   return waits ? { ...choice, awaited: `no IP of ${unresolved.host} is known` } : choice;
+}
+
+/** On loopback the peer could not reach these nodes even after the network has come up. */
+function withoutRoute(targets: readonly Address[]): Choice {
+  const ips = [...new Set(targets.map(({ ip }) => ip))];
+  const cause = `this machine has no route to ${ips.slice(0, 3).join(', ')}`;
+  const remedy = 'connect it to that network, or give its IP with --host';
+  return { ip: undefined, doubt: `${cause}: ${remedy}`, awaited: cause };
 }
 
 /**

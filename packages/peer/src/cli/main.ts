@@ -9,8 +9,8 @@ import { peerValuesOrExit } from './peer-values.js';
 import { runPeer } from './run-peer.js';
 
 const { values, isGiven } = peerValuesOrExit(process.argv.slice(2));
-const choosesIp = behaviorOf(values).choosesIp && !isGiven('host');
-const machine = { ...commandMachine('peer'), ...(choosesIp && { ipToward }) };
+const machine = { ...commandMachine('peer'), ...(!isGiven('host') && { ipToward }) };
+const mayMove = behaviorOf(values).choosesIp && !isGiven('host');
 
 // `peer --period 5 --port 8080` is how people start the first member of a mesh, which has no seeds.
 const startsAlone =
@@ -24,4 +24,4 @@ if (startsAlone) {
       `join with --connect. For an encrypted full mesh, use: ${typedCommand('mesh')}`,
   );
 }
-runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine, choosesIp);
+runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine, mayMove);

@@ -53,8 +53,8 @@ export const peerProgram = {
   },
 };
 
-/** @param choosesIp whether the peer has chosen its IP, and so may move to another. */
-export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean): void {
+/** @param mayMove whether the peer starts again at another IP if its own becomes useless. */
+export function runPeer(values: PeerValues, machine: Machine, mayMove: boolean): void {
   // The commands are bundled as CommonJS, so they cannot await this at their top level.
   void orExit('peer', setUpPeer(values, machine)).then((setup) =>
     runNode(setup, {
@@ -68,13 +68,13 @@ export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean
             record: (record) => runtime.record(record),
           }),
       }),
-      ...(choosesIp && {
+      ...(mayMove && {
         move: {
           isPossible: (peer, cause) => hasOtherRoute(peer, targetsOf(peer, cause), machine),
           setUp: () => setUpPeer(values, machine),
         },
       }),
-      advice: seedAdvice(values),
+      advice: seedAdvice(values, machine),
       showsPings: values.periodMs !== undefined,
     }),
   );

@@ -15,7 +15,10 @@ export interface Behavior extends ServiceBehavior {
   readonly forgetsFormerNeighbors: boolean;
   /** In a mesh, only a few members watch each member, unless the user wants to see pings. */
   readonly sharesWatching: boolean;
-  /** Without `--host`, the peer listens where other machines reach it, and follows a new IP. */
+  /**
+   * Without `--host`, the peer listens where other machines reach it even if it knows none of them,
+   * and follows a new IP.
+   */
   readonly choosesIp: boolean;
 }
 

@@ -40,7 +40,9 @@ export const peerOptions = {
     help: 'port to listen on',
   }),
   host: option('--host IP', '127.0.0.1', ip, {
-    help: 'IP to listen on and to connect from; --profile lan chooses one itself',
+    help:
+      'IP to listen on and to connect from; without it, a peer with seeds or contacts on other ' +
+      'machines takes the IP that leads to them',
   }),
   config: shared.config,
   preset: choice('--profile NAME', 'course', ['course', 'lan'], {

@@ -5,6 +5,7 @@ import { locatePeer } from '@hearsay/peer/cli/contacts';
 import { watchAddress } from '@hearsay/peer/discovery/address-watch';
 import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
 import { realMachine } from '@hearsay/runtime/machine';
+import type { SeedSource } from '@hearsay/runtime/node-config';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 
@@ -21,7 +22,7 @@ interface Place {
 }
 
 /** Each IP of the machine leads to the addresses that differ from it only in the last part. */
-async function locate(connect: string, place: Place, given: Partial<PeerValues> = {}) {
+async function locate(connect: string, place: Place, given: Partial<PeerValues & SeedSource> = {}) {
   const { ips, gateway, gateway6, names = {}, named = [], running = [] } = place;
   const warnings: string[] = [];
   const lookup = async (host: string) =>
@@ -132,6 +133,47 @@ describe('with --profile lan and no --host, a peer', () => {
 
 test('without the profile and without --connect, a peer stays on loopback', async () => {
   expect(await locate('', one, { preset: 'course' })).toMatchObject({ ip: '127.0.0.1' });
+});
+
+describe('with seeds and no --host, a peer', () => {
+  const withSeeds = (seeds: string[], place: Place) =>
+    locate('', place, { preset: 'course', noSeeds: false, seeds });
+
+  test.each<[string, string, Place, string]>([
+    ['the IP that leads to its seeds', '10.1.0.9:5001', two, '10.1.0.5'],
+    ["a seed's IP if that is of this machine", '10.1.0.5:5001', two, '10.1.0.5'],
+    ["the IP that leads to a seed's name", 'web:5001', { ...one, names }, '10.0.0.5'],
+    ['IPv6 if its seeds do', '[fd00::9]:5001', dual, 'fd00::5'],
+    ['loopback if its seeds do', '127.0.0.1:5001', two, '127.0.0.1'],
+  ])('listens on %s', async (_, seed, place, ip) => {
+    expect(await withSeeds([seed], place)).toMatchObject({ ip, warnings: [] });
+  });
+
+  test.each<[Place, string]>([
+    [one, '10.0.0.5'],
+    [{ ips: [] }, '127.0.0.1'],
+  ])('says what cannot work if only some seeds are on loopback (%j)', async (place, ip) => {
+    expect(await withSeeds(['10.0.0.9:5001', '127.0.0.1:5001'], place)).toMatchObject({
+      ip,
+      warnings: [
+        expect.stringMatching(/^seeds\[1\]: 127.0.0.1:5001 is a loopback .* cannot reach/),
+      ],
+    });
+  });
+
+  test("is reachable although Debian resolves this machine's seed to loopback", async () => {
+    const place = { ...one, names: { ...names, me: ['127.0.1.1'] } };
+    expect(await withSeeds(['me:5001', 'web:5001'], place)).toMatchObject({
+      ip: '10.0.0.5',
+      warnings: [expect.stringContaining('me is 127.0.1.1 here')],
+    });
+  });
+
+  test('does not start if no route leads to its seeds', async () => {
+    await expect(withSeeds(['10.2.0.9:5001', '10.2.0.9:5002'], one)).rejects.toThrow(
+      'this machine has no route to 10.2.0.9: connect it to that network, or give its IP with --host',
+    );
+  });
 });
 
 test('a peer skips its own address in --connect', async () => {

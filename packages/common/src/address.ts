@@ -120,6 +120,19 @@ export function isLoopbackIp(ip: string): boolean {
   return ip.startsWith('127.') || ip === '::1';
 }
 
+/**
+ * Whether a loopback address means the same to a node and to the program at another IP. Only then
+ * may they exchange such addresses. A node that listens on loopback meets no other machine.
+ */
+export function sharesLoopback(self: Address, otherIp: string, listenIp = self.ip): boolean {
+  return isLoopbackIp(otherIp) || otherIp === self.ip || isLoopbackIp(listenIp);
+}
+
+/** Whether an ID that this program has formatted has a loopback IP. */
+export function isLoopbackId(id: NodeId): boolean {
+  return id.startsWith('127.') || id.startsWith('[::1]:');
+}
+
 export function sameAddress(a: Address, b: Address): boolean {
   return a.port === b.port && a.ip === b.ip;
 }

@@ -13,6 +13,7 @@ import {
   formatEndpoint,
   type NodeId,
   sameAddress,
+  sharesLoopback,
 } from '@hearsay/common/address';
 import { LIMITS, type Limits, withDefaults } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
@@ -219,7 +220,8 @@ export class Seed extends BaseNode {
     const fingerprint = isClosed ? undefined : connection.fingerprint;
     if (existing?.listRate.take(this.runtime.monotonicMs()) === false)
       return this.log.recordDropped('too many requests', text, from);
-    const address = connection.addressOfSender(message.peer);
+    const isTagged = message.isTagged || existing?.peer.isTagged === true;
+    const address = connection.addressOfSender(message.peer, isTagged || this.isLocal(connection));
     const id = formatAddress(address);
     // All registrations are logged (A13), including refused ones.
     const refuse = (reason: string) =>
@@ -278,13 +280,18 @@ export class Seed extends BaseNode {
     const { list } = this.membership;
     const { random } = this.options;
     const { classicListBytesMax } = this.context.limits;
+    const isLocal = this.isLocal(connection);
     const text = connection.isLineFramed
-      ? list.listTextFor(requester.id)
-      : classicListText(list.listedIds, requester.id, classicListBytesMax, random);
+      ? list.listTextFor(requester.id, isLocal)
+      : classicListText(list.idsFor(isLocal), requester.id, classicListBytesMax, random);
     this.connections.send(
       connection,
       isNumberedRegistration(request) ? toNumberedList(text) : text,
     );
+  }
+
+  private isLocal({ remote }: Connection): boolean {
+    return sharesLoopback(this.options.self, remote.ip, this.settings.host);
   }
 
   // Dead reports

@@ -93,7 +93,9 @@ describe('a list for a classic peer has at most classicListBytesMax bytes', () =
           const items = text.split(',');
           expect(items.pop()).toBe(me);
           const doubled = items.pop();
-          expect(doubled).toBe(items.at(-1) ?? me);
+          const ipOf = (one = '') => one.replace(/:\d+$/, '');
+          expect(ipOf(doubled)).toBe(ipOf(me));
+          expect([...items, me]).toContain(doubled);
           const others = listed.filter((other) => other !== me);
           expect(items).toEqual(others.filter((other) => items.includes(other)));
         },

@@ -8,7 +8,13 @@
  * are bounded.
  */
 
-import { type Address, formatAddress, isWildcardIp, type NodeId } from '../address.js';
+import {
+  type Address,
+  formatAddress,
+  isLoopbackIp,
+  isWildcardIp,
+  type NodeId,
+} from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
@@ -113,10 +119,13 @@ export class Connection {
    * The address of a node that has announced one. A classic program may not know its own IP, so
    * that of the socket counts, as it does for a wildcard. But a program that listens at 127.0.0.2
    * usually still connects from 127.0.0.1.
+   * @param mayBeLoopback false for a classic program on another machine. Many announce 127.0.0.1
+   * wherever they run.
    */
-  addressOfSender(announced: Address): Address {
+  addressOfSender(announced: Address, mayBeLoopback: boolean): Address {
+    const isUsable = isLoopbackIp(announced.ip) ? mayBeLoopback : !isWildcardIp(announced.ip);
     const isOtherLoopback = this.remote.ip === '127.0.0.1' && announced.ip.startsWith('127.0.0.');
-    const knowsIp = isOtherLoopback || (this.isLineFramed && !isWildcardIp(announced.ip));
+    const knowsIp = isOtherLoopback || (this.isLineFramed && isUsable);
     return knowsIp ? announced : { ip: this.remote.ip, port: announced.port };
   }
 

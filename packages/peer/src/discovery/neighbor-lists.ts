@@ -2,7 +2,7 @@
  * Answers a peer that joins through this one (`--connect`). It asks as it would ask a seed, and
  * gets this peer's neighbors, which it can ask in turn. Every kind of peer answers.
  */
-import type { NodeId } from '@hearsay/common/address';
+import { isLoopbackId, type NodeId, sharesLoopback } from '@hearsay/common/address';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
 import { noSeedExtension } from '@hearsay/common/protocol/message';
@@ -25,7 +25,7 @@ export class NeighborLists {
 
   /** Lists as many neighbors as fit into one message. */
   answer(connection: Connection, requester: NodeId): void {
-    const { runtime, random, limits, connections, settings } = this.context;
+    const { runtime, random, limits, connections, settings, self } = this.context;
     // A wrong line in a config.txt may lead here, and must not count as a registration (A3). Only a
     // peer with neither seeds nor a mesh may stand in for a seed.
     const isNoSeed = this.discovery.usesSeeds === true || settings.overlay === 'mesh';
@@ -37,7 +37,9 @@ export class NeighborLists {
     if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
     // A mesh names only neighbors whose address is confirmed.
     const isNamed = (id: NodeId) => settings.overlay !== 'mesh' || this.discovery.knows(id);
-    const others = random.shuffle([...this.neighbors.ids()].filter(isNamed));
+    const isLocal = sharesLoopback(self, connection.remote.ip);
+    const named = [...this.neighbors.ids()].filter(isNamed);
+    const others = random.shuffle(named.filter((id) => isLocal || !isLoopbackId(id)));
     const textOf = (count: number) =>
       encode({ kind: 'peer-list', peers: [...others.slice(0, count), requester] });
     let count = others.length;

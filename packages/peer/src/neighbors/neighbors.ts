@@ -9,7 +9,7 @@
  * The `quota` counts the connections that this peer still has to open: `owe` adds one, and `repay`
  * takes one off.
  */
-import { type Address, addressOf, formatAddress } from '@hearsay/common/address';
+import { type Address, addressOf, formatAddress, sharesLoopback } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
@@ -77,7 +77,8 @@ export class Neighbors extends NeighborTable {
 
   /** Another peer has sent `New Connect Request From:<IP>:<port>`. */
   handleRequest(connection: Connection, request: Message & { kind: 'connect-request' }): void {
-    const address = connection.addressOfSender(request.from);
+    const isLocal = sharesLoopback(this.context.self, connection.remote.ip);
+    const address = connection.addressOfSender(request.from, isLocal || request.isTagged);
     if (!this.admission.admit(connection, formatAddress(address), request.isTagged)) return;
     this.context.connections.send(connection, encode({ kind: 'connect-accepted' }));
     const lasting = connection.kind === 'hearsay' ? connection : undefined;

@@ -10,7 +10,14 @@
  * may have a new key.
  */
 
-import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
+import {
+  type Address,
+  formatAddress,
+  formatEndpoint,
+  isLoopbackIp,
+  type NodeId,
+  sharesLoopback,
+} from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
@@ -145,7 +152,11 @@ export class Membership {
     firsthand.isPassedOn = !firsthand.isAmbiguous;
     // The other seeds may not probe, so they are told which of the peers at the IP is dead.
     const report = { ...firsthand.report, ...(firsthand.isAmbiguous && peer.address) };
-    for (const forwarder of this.forwarders) forwarder.forward(report);
+    const { self, settings } = this.context;
+    for (const forwarder of this.forwarders) {
+      const isLocal = sharesLoopback(self, forwarder.seed.address?.ip ?? '', settings.host);
+      if (isLocal || !isLoopbackIp(report.ip)) forwarder.forward(report);
+    }
   }
 
   private rejectReport(

@@ -2,7 +2,7 @@
  * The peer list of a seed (A2), in order of registration. A peer is *listed*, which means sent to
  * others, once it has answered a liveness request of the seed.
  */
-import { formatIp, type NodeId } from '@hearsay/common/address';
+import { formatIp, isLoopbackId, type NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Random } from '@hearsay/common/random';
 import type { SeedLimits } from '../limits.js';
@@ -21,8 +21,11 @@ export class PeerList {
   /** The peer with the oldest registration comes first. */
   private readonly unlisted = new Set<RegisteredPeer>();
   private readonly listedByIp = new Map<string, Set<RegisteredPeer>>();
-  /** The list is cached, because it is requested more often than it changes. */
-  private snapshot: ListSnapshot | undefined;
+  /**
+   * The lists for this machine (true) and for others are cached, because they are requested more
+   * often than they change.
+   */
+  private readonly snapshots = new Map<boolean, ListSnapshot>();
   private readonly sampler: PeerSampler;
   /** The addresses and the IPs of removed peers. */
   private readonly removed: BoundedMap<string, true>;
@@ -52,7 +55,7 @@ export class PeerList {
     this.listed.add(peer);
     this.listedByIp.set(ip, this.listedAt(ip).add(peer));
     this.sampler.add(peer.id);
-    this.snapshot = undefined;
+    this.snapshots.clear();
   }
 
   /** Called after an answer of a listed peer, or a new registration of an unlisted one. */
@@ -71,7 +74,7 @@ export class PeerList {
     peersAtIp.delete(peer);
     if (peersAtIp.size === 0) this.listedByIp.delete(ip);
     this.sampler.delete(peer.id);
-    this.snapshot = undefined;
+    this.snapshots.clear();
     this.removed.setNewest(peer.id, true);
     this.removed.setNewest(formatIp(ip), true);
   }
@@ -91,7 +94,12 @@ export class PeerList {
 
   /** The listed peers, in order of registration. */
   get listedIds(): readonly NodeId[] {
-    return this.currentSnapshot.ids;
+    return this.idsFor(true);
+  }
+
+  /** @param isLocal whether the requester is on this machine. */
+  idsFor(isLocal: boolean): readonly NodeId[] {
+    return this.snapshotFor(isLocal).ids;
   }
 
   /** The oldest listed peers, as many as fit into one list. */
@@ -103,11 +111,11 @@ export class PeerList {
    * The list for a Hearsay peer or a user, with the requester at the end. If too many peers are
    * listed, the requester gets a sample of them.
    */
-  listTextFor(requester: NodeId): string {
+  listTextFor(requester: NodeId, isLocal: boolean): string {
     const fits = this.listed.size <= this.limits.peersPerListMax;
     const text = fits
-      ? this.currentSnapshot.text
-      : joinWithCommas(this.sampler.sampleFor(requester));
+      ? this.snapshotFor(isLocal).text
+      : joinWithCommas(reachableIds(this.sampler.sampleFor(requester), isLocal));
     return listText(text, requester);
   }
 
@@ -132,13 +140,17 @@ export class PeerList {
     return oldest;
   }
 
-  private get currentSnapshot(): ListSnapshot {
-    if (this.snapshot === undefined) {
-      const ids = firstIdsOf(this.peers.values(), true, this.listed.size);
-      this.snapshot = { ids, text: joinWithCommas(ids) };
-    }
-    return this.snapshot;
+  private snapshotFor(isLocal: boolean): ListSnapshot {
+    return this.snapshots.getOrInsertComputed(isLocal, () => {
+      const ids = reachableIds(firstIdsOf(this.peers.values(), true, this.listed.size), isLocal);
+      return { ids, text: joinWithCommas(ids) };
+    });
   }
+}
+
+/** On another machine, a loopback address would lead to that machine itself. */
+function reachableIds(ids: readonly NodeId[], isLocal: boolean): readonly NodeId[] {
+  return isLocal ? ids : ids.filter((id) => !isLoopbackId(id));
 }
 
 function firstIdsOf(peers: Iterable<RegisteredPeer>, isListed: boolean, count: number): NodeId[] {
@@ -168,8 +180,10 @@ export function listText(listed: string, requester: NodeId): string {
 
 /**
  * The list for a classic peer. Some of these programs remove the last item, their own, and others
- * the last two. So the item before the last is sent twice. They read `bytesMax` bytes once; a
- * longer list is replaced by a random subset.
+ * the last two, and take their own IP from the item before the last. So that item is a repetition
+ * with the requester's IP. If possible it repeats another peer, since a program that keeps the item
+ * might connect to itself. The programs read `bytesMax` bytes once; a longer list is replaced by a
+ * random subset.
  */
 export function classicListText(
   listed: readonly NodeId[],
@@ -182,7 +196,9 @@ export function classicListText(
   const roomBytes = bytesMax - requester.length - (itemBytesMax + 1);
   const neededBytes = others.reduce((bytes, id) => bytes + id.length + 1, 0);
   const items = neededBytes <= roomBytes ? others : randomSubset(others, roomBytes, random);
-  return [...items, items.at(-1) ?? requester, requester].join(',');
+  const ipPrefix = requester.slice(0, requester.lastIndexOf(':') + 1);
+  const repeated = items.findLast((id) => id.startsWith(ipPrefix)) ?? requester;
+  return [...items, repeated, requester].join(',');
 }
 
 /** Picks addresses that fit into `roomBytes`, in their order. It never ends if all of them fit. */

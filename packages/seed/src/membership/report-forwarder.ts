@@ -24,7 +24,7 @@ export class ReportForwarder implements ConnectionHandler {
 
   constructor(
     private readonly context: NodeContext<SeedLimits>,
-    private readonly seed: SeedAddress,
+    readonly seed: SeedAddress,
   ) {
     this.sendTimer = context.timers.create(() => this.sendNext());
   }

@@ -99,7 +99,7 @@ interface Registration {
 export class Seed extends BaseNode {
   readonly voting: Voting | undefined;
   private readonly settings: SeedSettings;
-  private readonly context: SeedContext;
+  readonly context: SeedContext;
   private readonly membership: Membership;
   private readonly store: StoreWriter | undefined;
   private readonly statusTimer: Timer;

@@ -2,6 +2,7 @@
 
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { formatAddress } from '@hearsay/common/address';
+import { watchAddress } from '@hearsay/common/node/address-watch';
 import { addressesOf } from '@hearsay/common/node/host-name';
 import { withTlsIfClosed } from '@hearsay/common/options/node-options';
 import { signerOf } from '@hearsay/common/signatures';
@@ -13,7 +14,6 @@ import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
-import { watchAddress } from '../discovery/address-watch.js';
 import type { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
 import { preparePeer } from '../prepare-peer.js';
@@ -91,7 +91,7 @@ export async function setUpBasicPeer<P extends Peer>(
         },
       });
       const peer = createPeer(options);
-      watchAddress(peer.context, listen.ip, machine);
+      watchAddress(peer.context, 'peer', listen.ip, machine);
       return peer;
     },
   };

@@ -1,8 +1,9 @@
 /** The IP on which a peer listens: how it is chosen, and what happens when it is lost. */
+
+import { watchAddress } from '@hearsay/common/node/address-watch';
 import { parseEndpoints } from '@hearsay/common/options/parsers';
 import { failure, success } from '@hearsay/common/result';
 import { locatePeer } from '@hearsay/peer/cli/contacts';
-import { watchAddress } from '@hearsay/peer/discovery/address-watch';
 import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
 import { realMachine } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
@@ -186,7 +187,7 @@ test('a peer logs once that its IP is gone, what the machine has instead, and th
   const peer = cluster.startInMesh(7000);
   let ips = ['10.0.0.5'];
   const canBind = async (ip: string) => ips.includes(ip);
-  watchAddress(peer.node.context, '10.0.0.5', { canBind, ownIps: () => ips });
+  watchAddress(peer.node.context, 'peer', '10.0.0.5', { canBind, ownIps: () => ips });
   for (ips of [['10.0.0.5'], [], ['10.0.0.6'], ['10.0.0.5']]) {
     for (let second = 0; second < 10; second += 1) {
       cluster.simulator.run({ forMs: 1_000 });

@@ -4,6 +4,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
 import { isWildcardIp } from '@hearsay/common/address';
+import { watchAddress } from '@hearsay/common/node/address-watch';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
@@ -79,7 +80,7 @@ export async function setUpSeed(
         values.decide === 'majority'
           ? { signer: signerOf(key()), seedCount: Math.max(1, seeds.length) }
           : undefined;
-      return startSeed(
+      const seed = startSeed(
         { runtime, random, self, seeds, settings: values, limits, secret, store, majority },
         {
           ...processFacts,
@@ -87,6 +88,8 @@ export async function setUpSeed(
           ...(credentials && { transport: 'tls', fingerprint: credentials.fingerprint }),
         },
       );
+      watchAddress(seed.context, 'seed', values.host ?? self.ip, machine);
+      return seed;
     },
   };
 }

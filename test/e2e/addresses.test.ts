@@ -1,6 +1,6 @@
 /** Where `seed` and `peer` listen, and which address they advertise, by flags and config.txt. */
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -90,10 +90,10 @@ test('of two seeds with the same port and log folder, the second does not write 
   run('seed', '--port', String(ports[0]), '--host', ip);
   const before = await logOf('seed', ports[0]);
   const second = run('seed', '--port', String(ports[0]), '--host', '127.0.0.2');
-  await expect.poll(() => second.stderr).toContain('--log-dir');
-  expect(second.stderr).toMatch(
-    /^seed: cannot write .*\(127\.0\.0\.1:\d+, process \d+, is writing it: .* will retry\n$/,
-  );
+  await expect
+    .poll(() => readdirSync(join(folder, 'logs')))
+    .toContainEqual(expect.stringContaining(`_127.0.0.2_${ports[0]}.txt`));
+  expect(await stderrOf(second)).toBe('');
   expect(await logOf('seed', ports[0])).toContain(before);
   expect(existsSync(join(folder, 'logs', `seedlog_${ports[0]}.txt.1`))).toBe(false);
 });

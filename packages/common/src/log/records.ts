@@ -53,11 +53,16 @@ export const RECORDS = {
 
   // Seeds and peers
 
-  /** The seed has started with these settings. */
+  /**
+   * The seed has started with these settings. `machine` is the host name, and `processTable` tells
+   * other nodes whether they can look the process up.
+   */
   'seed-started': info({
     version: 'text',
     node: 'text',
     process: 'number',
+    machine: 'text?',
+    processTable: 'text?',
     config: 'text',
     seeds: 'list',
     trustReports: 'text',
@@ -69,11 +74,13 @@ export const RECORDS = {
     closedBy: 'text?',
     network: 'text?',
   }),
-  /** The peer has started with these settings. */
+  /** The peer has started with these settings. The first fields are those of `seed-started`. */
   'peer-started': info({
     version: 'text',
     node: 'text',
     process: 'number',
+    machine: 'text?',
+    processTable: 'text?',
     config: 'text?',
     seeds: 'list?',
     transport: 'text?',

@@ -19,7 +19,7 @@ import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { certificateFormatProblem, keyFormatProblem } from '@hearsay/runtime/keys/key-formats';
 import { parseSecrets } from '@hearsay/runtime/keys/secrets';
-import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
+import { findLogOwner } from '@hearsay/runtime/log/log-owner';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { Agent } from '@hearsay/service/agent';
 import { publishRefusal, queryRefusal } from '@hearsay/service/checks';

@@ -22,7 +22,8 @@ import { makeFolder } from '../files/make-folder.js';
 import { describeError } from '../files/system-error.js';
 import { isSameFile } from '../system/files.js';
 import { realTime, type Timer } from '../system/real-time.js';
-import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
+import { findLogOwner } from './log-owner.js';
+import { isRegularFile, rotateLog } from './log-rotation.js';
 
 /** Milliseconds between checks whether the file still exists and can be written. */
 const checkMs = 500;
@@ -60,12 +61,14 @@ export class LogFile {
   /**
    * @param warn receives a line when writing fails, works again, or continues in a new file.
    * @param firstLine identifies the run and its node; every new file starts with it.
+   * @param onAttempted is called after each attempt to write.
    */
   constructor(
     private readonly path: string,
     private readonly ownAddress: string,
     private readonly warn: (line: string) => void,
     private readonly firstLine: () => string,
+    private readonly onAttempted?: () => void,
   ) {
     // Unlike a timer, it polls without running JavaScript, which halves its cost for an idle node.
     watchFile(path, { interval: checkMs, persistent: false }, this.onChange);
@@ -155,6 +158,7 @@ export class LogFile {
   }
 
   private advance(bytes: number): void {
+    this.onAttempted?.();
     this.checkSoon();
     this.hasWritten = true;
     this.writtenBytes += bytes;
@@ -171,6 +175,7 @@ export class LogFile {
   }
 
   private fail(error: NodeJS.ErrnoException): void {
+    this.onAttempted?.();
     if (error.code === 'EAGAIN') {
       this.retryTimer ??= realTime.setTimeout(() => {
         this.retryTimer = undefined;

@@ -5,27 +5,20 @@
  * The commands write it through winston (node-log.ts). The library calls `record` directly, so that
  * it does not load winston into a user's program.
  */
-import { join } from 'node:path';
-import type { NodeRole } from '@hearsay/common/address';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { withNote } from '@hearsay/common/log/severity';
 import { realTime } from '../system/real-time.js';
 import { LineOutput, type LogLine } from './line-output.js';
 import { LogFile } from './log-file.js';
+import { type LoggingNode, reserveLog } from './log-name.js';
+import { withPlace } from './log-owner.js';
 
 export const lineFormats = { text: formatLogLine, json: formatJsonLine };
 
 export type LogFormat = keyof typeof lineFormats;
 
-export interface RecordFileOptions {
-  readonly role: NodeRole;
-  /** The address that the node advertises. */
-  readonly address: string;
-  /** Part of the file name. */
-  readonly port: number;
-  /** Created if it does not exist. */
-  readonly dir: string;
+export interface RecordFileOptions extends LoggingNode {
   readonly format: LogFormat;
   /** Replaces the clock of the machine. */
   readonly wallMs?: () => number;
@@ -42,16 +35,17 @@ export class RecordFile {
 
   /** Create this after binding the port: its first record rotates the previous log. */
   constructor(private readonly options: RecordFileOptions) {
-    const { role, address, port, dir, warn } = options;
-    this.path = join(dir, `${role}log_${port}.txt`);
-    this.file = new LogFile(this.path, address, warn, () =>
-      this.firstRecord === undefined ? '' : `${lineOf(this.firstRecord, options).text}\n`,
-    );
+    const { address, warn } = options;
+    const { path, release } = reserveLog(options);
+    const firstLine = () =>
+      this.firstRecord === undefined ? '' : `${lineOf(this.firstRecord, options).text}\n`;
+    this.path = path;
+    this.file = new LogFile(path, address, warn, firstLine, release);
     this.output = new LineOutput({
       render: (lines) => lines.map(({ text }) => text),
       write: (lines) => this.file.write(lines),
       waitingBytes: () => this.file.waitingBytes,
-      end: () => this.file.end(),
+      end: () => this.file.end().finally(release),
       onFallenBehind: () =>
         warn(`the log file ${this.path} is written too slowly or not at all: lines are omitted`),
       lineOf: (record) => lineOf(record, options),
@@ -84,8 +78,9 @@ export class RecordFile {
 
 /** The record as it is written, with the present time and its node. */
 export function entryOf(record: LogRecord, options: RecordFileOptions): LogEntry {
-  const { role, address, wallMs = realTime.wallMs } = options;
-  return { wallMs: wallMs(), role, address, record: withNote(record) };
+  const { role, address, dir, wallMs = realTime.wallMs } = options;
+  const placed = dir === '' ? record : withPlace(record);
+  return { wallMs: wallMs(), role, address, record: withNote(placed) };
 }
 
 /** Formats a record that does not pass through winston. */

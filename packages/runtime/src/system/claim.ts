@@ -35,7 +35,8 @@ function scopeOf(detail: unknown): string {
 }
 
 const socketScope = (folder: string) => scopeOf(statSync(folder).dev);
-const processScope = () => scopeOf(attempt(() => readlinkSync('/proc/self/ns/pid')));
+/** A process ID means the same to all processes with this scope. */
+export const processScope = () => scopeOf(attempt(() => readlinkSync('/proc/self/ns/pid')));
 const newName = (scope: string) => `${scope}-${process.pid}-${randomBytes(8).toString('hex')}`;
 
 /** The path of a socket may have only about 100 bytes, and that of a folder can be longer. */

@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { rotateAllLogs } from '../../src/log/log-rotation.js';
@@ -70,14 +70,25 @@ describe('an existing log file', () => {
       const { warnings, log } = openOver(dir);
       log.record(droppedRecord(1));
       await log.close();
-      expect(readdirSync(dir)).toEqual(['peerlog_6001.txt']);
+      expect(readdirSync(dir).sort()).toEqual(['peerlog_6001.txt', basename(log.path)].sort());
       expect(readFileSync(path, 'utf8')).toBe(startedLine(otherAddress, pid, format) + moreLines);
-      expect(warnings).toEqual([
-        `cannot write the log file ${path} (${otherAddress}, process ${pid}, is writing it: ` +
-          'choose another folder with --log-dir); the node continues and will retry',
-      ]);
+      expect([warnings, linesOf(log.path).length]).toEqual([[], 1]);
     },
   );
+
+  test('is not moved if another node has begun it after this one chose the name', async () => {
+    const dir = scratchFolder();
+    const { warnings, log } = openOver(dir);
+    const pid = writeOpenedByOther(log.path, (pid) => startedLine(otherAddress, pid));
+    log.record(droppedRecord(1));
+    await log.close();
+    expect(readdirSync(dir)).toEqual(['peerlog_6001.txt']);
+    expect(readFileSync(log.path, 'utf8')).toBe(startedLine(otherAddress, pid));
+    expect(warnings).toEqual([
+      `cannot write the log file ${log.path} (${otherAddress}, process ${pid}, is writing it: ` +
+        'choose another folder with --log-dir); the node continues and will retry',
+    ]);
+  });
 
   const ended: [string, (pid: number) => string][] = [
     [

@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
+import { logPathOf } from '@hearsay/runtime/log/log-name';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import { projectFolder } from '@hearsay/runtime/project-folder';
@@ -71,7 +72,8 @@ export class NodeProcess extends RunningProcess {
     this.role = options.role;
     this.address = formatAddress(options.address);
     this.port = options.address.port;
-    this.logFile = join(options.logDir, `${options.role}log_${this.port}.txt`);
+    const { role, address, port } = this;
+    this.logFile = logPathOf({ role, address, port, dir: options.logDir });
     const program = options.program ?? launcherPath(options.role);
     const flags = [
       ...['--port', String(this.port), '--host', options.address.ip],

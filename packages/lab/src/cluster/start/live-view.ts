@@ -19,6 +19,8 @@ export interface LiveSnapshot {
   readonly nowMs: number;
   readonly startedMs: number;
   readonly logDir: string;
+  /** The log of each node, which has a longer name if another machine uses the usual one. */
+  readonly logFiles: ReadonlyMap<string, string>;
   /** Recent routes of messages, the oldest first. */
   readonly routes?: readonly Notice[];
   /** The last lines of the screen, which say for example how to end the network. */
@@ -167,7 +169,7 @@ export function renderLiveView(
 
 /** Renders the table of peers, and what stands above it: the title, the totals and the seeds. */
 export function renderTables(snapshot: LiveSnapshot, style: TerminalStyle) {
-  const { network, nowMs, startedMs, logDir } = snapshot;
+  const { network, nowMs, startedMs, logFiles } = snapshot;
   const { formedMs, isMesh } = network;
   const formed =
     formedMs === undefined ? 'forming' : `formed after ${formatSeconds(formedMs - startedMs)}`;
@@ -178,7 +180,7 @@ export function renderTables(snapshot: LiveSnapshot, style: TerminalStyle) {
   const all = [...network.seeds.values(), ...network.peers.values()];
   const encryption = all.some(({ started }) => started.isEncrypted) ? ' · encrypted' : '';
   const title = clip(`Hearsay ${time} · ${seeds} ${peers} · ${formed}${encryption}`, style.columns);
-  const tables = new NodeTables(network, logDir, style);
+  const tables = new NodeTables(network, logFiles, style);
   const above = [style.colors.bold(title), clip(totalsLine(network), style.columns), ''];
   if (!isMesh) above.push(...tables.seedLines(), '');
   return { above, peerLines: tables.peerLines(), tables };

@@ -196,7 +196,8 @@ class LiveNetwork {
     this.view.close?.();
     // These tables stay in the terminal, and show the network as it was before its shutdown.
     const style = { ...this.cli.style, columns: out.columns || 80 };
-    const { above, peerLines } = renderTables({ network, nowMs, startedMs, logDir }, style);
+    const snapshot = { network, nowMs, startedMs, logDir, logFiles: this.logFiles() };
+    const { above, peerLines } = renderTables(snapshot, style);
     await cluster.end();
     const error = await failed;
     process.off('SIGTSTP', this.suspend);
@@ -283,7 +284,15 @@ class LiveNetwork {
     const lines = [...defaultSeedLines(this.checked, options), ...this.pageLines];
     const hint = [...lines, this.hint(nowMs)].join('\n');
     this.routes.sample(nowMs);
-    this.view.refresh({ network, nowMs, startedMs, logDir, hint, routes: this.routes.latest });
+    const logFiles = this.logFiles();
+    const routes = this.routes.latest;
+    this.view.refresh({ network, nowMs, startedMs, logDir, logFiles, hint, routes });
+  }
+
+  private logFiles(): Map<string, string> {
+    return new Map(
+      this.cluster.nodes.map(({ address, logFile }) => [address, displayPath(logFile)]),
+    );
   }
 
   /** Announces it when the mesh first forms, and again after each death. */

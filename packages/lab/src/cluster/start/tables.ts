@@ -23,7 +23,7 @@ export class NodeTables {
 
   constructor(
     private readonly network: NetworkState,
-    private readonly logDir: string,
+    private readonly logFiles: ReadonlyMap<NodeId, string>,
     private readonly style: TerminalStyle,
   ) {
     const names = [...network.seeds.keys(), ...network.peers.keys()];
@@ -106,7 +106,7 @@ export class NodeTables {
     shrinkOrder: string,
     own: Columns<LocalNode>,
   ): string[] {
-    const { network, logDir } = this;
+    const { network, logFiles } = this;
     const { columns: width, colors } = this.style;
     const nodes = sortByPort(shown);
     const states = nodes.map((node) => network.stateOf(node));
@@ -118,7 +118,7 @@ export class NodeTables {
       pid: [['pid', ({ started }) => `${started.process}`, 'right'], undefined],
       state: [['state', (node) => states[nodes.indexOf(node)] as string]],
       ...own,
-      log: [['log', ({ name }) => `${logDir}/${role}log_${addressOf(name).port}.txt`], undefined],
+      log: [['log', ({ name }) => logFiles.get(name) ?? ''], undefined],
     };
     return formatTable(nodes, columns, shrinkOrder, width, (text, column, row) => {
       const state = states[row];

@@ -23,10 +23,15 @@ function formedNetwork(peerCount = 5): LoggedNetwork {
   return logged;
 }
 
+const logFiles = new Map([
+  ['127.0.0.1:5002', 'logs/seedlog_5002.txt'],
+  ['127.0.0.1:6004', 'logs/peerlog_pc2_127.0.0.1_6004.txt'],
+]);
+
 function render(logged: LoggedNetwork, columns: number, rows = 24, colors = noColors): string[] {
   const { network } = logged;
   const times = { nowMs: startMs + 65_000, startedMs: startMs };
-  const snapshot = { network, ...times, logDir: 'logs', hint: 'Ctrl-C ends it' };
+  const snapshot = { network, ...times, logDir: 'logs', logFiles, hint: 'Ctrl-C ends it' };
   return renderLiveView(snapshot, boardOf(logged), { columns, colors }, rows);
 }
 
@@ -43,7 +48,7 @@ test('a wide terminal shows registrations, neighbors, counters and log files', (
     '127.0.0.1:5001  15001  running  6001 6002 6003 6004 6005',
     '127.0.0.1:6001  16001  running  5001 5002 5003  6002 6003 6004 6005  1234     98765',
     'logs/seedlog_5002.txt',
-    'logs/peerlog_6004.txt',
+    'logs/peerlog_pc2_127.0.0.1_6004.txt',
     'kill -9 16001',
     'Ctrl-C ends it',
   ]) {
@@ -212,7 +217,7 @@ function createTerminal(columns: number, rows: number): FakeTerminal {
 }
 
 function snapshotOf({ network }: LoggedNetwork, ms: number) {
-  return { network, nowMs: startMs + ms, startedMs: startMs, logDir: 'logs' };
+  return { network, nowMs: startMs + ms, startedMs: startMs, logDir: 'logs', logFiles };
 }
 
 test('the table is redrawn in place, and the terminal is restored at the end', () => {

@@ -14,7 +14,8 @@
  * - `sh course`: as a student or a lecturer, with the files of the page (e2e/course.test.ts)
  * - `sh daily`: block after block, in one folder (manual/daily-use.test.ts, programs and maps)
  * - `js NAME`, `sh members`: as processes (manual/library-guide.test.ts, e2e/library.test.ts)
- * - `sh hosts`, `js join.mjs`: in namespaces (e2e/six-hosts.test.ts, platforms/deploy.test.ts)
+ * - `sh hosts`, `js join.mjs`: in namespaces (e2e/six-hosts.test.ts,
+ *   e2e/several-machines.test.ts, platforms/deploy.test.ts)
  * - `sh pm2`, `js instrumentation.js`: with real pm2 and Next.js (platforms/frameworks.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
  * - `ts part`: only type-checked there, as a part of a program that has a `peer`

@@ -83,7 +83,7 @@ export class Session {
   /** A text of the documents with this session's IP and ports, and its folder for new files. */
   localize(text: string): string {
     return text
-      .replace(/\b192\.0\.2\.\d+|\$\(hostname -i\)/g, ip)
+      .replace(/\b192\.0\.2\.\d+/g, ip)
       .replace(/(?<!\d)[5-8]0\d\d(?!\d)/g, (port) => String(this.ports.get(port) ?? port))
       .replace(/\b(alice\.|copy\.|hearsay\.secret|(my|more)-files)/g, (name) =>
         join(this.folder, name),

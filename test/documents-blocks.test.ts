@@ -31,6 +31,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/guides/members-topics-queries.md': ['sh daily'],
   'docs/guides/shared-state.md': ['ts', 'sh daily'],
   'docs/guides/redis.md': ['sh daily'],
+  'docs/guides/several-machines.md': ['sh hosts'],
   'docs/guides/production.md': [
     'sh hosts',
     'js join.mjs',

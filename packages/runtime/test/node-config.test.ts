@@ -125,7 +125,8 @@ describe('host names in a config file', () => {
       { host: 'seed2', port: 5001, ips: ['10.0.0.2'] },
       seeds[2],
     ];
-    expect(config).toEqual({ ok: true, value: { seeds, contacts, warnings: [] } });
+    const warnings = [expect.stringContaining(':3: 127.0.0.1:5001 is a loopback address')];
+    expect(config).toEqual({ ok: true, value: { seeds, contacts, warnings } });
   });
 
   test('of the same host and port are one seed, with a warning', async () => {

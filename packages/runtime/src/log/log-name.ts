@@ -1,8 +1,8 @@
 /**
  * Chooses the name of a node's log. The usual name has only the port, as in `seedlog_5001.txt`.
  * Nodes with the same port may share a folder, for example the home folder of a lab's machines. If
- * another running node has the usual name, the node adds its IP, as in `seedlog_192.0.2.2_5001.txt`,
- * and keeps that name as long as the file exists.
+ * another running node has the usual name, the node adds its IP, as in
+ * `seedlog_192.0.2.2_5001.txt`, and keeps that name as long as the file exists.
  *
  * A log shows its owner only from its first line on. Until then, a hidden file reserves the usual
  * name, because a script may start all machines at the same moment.

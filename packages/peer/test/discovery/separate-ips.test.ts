@@ -158,6 +158,42 @@ describe('a Hearsay peer', () => {
     expect(received).toBe(`Liveness Reply:${stamp}:10.0.0.4:${peerId}`);
   });
 
+  test('A3, A5: drops the marker for a classic seed and a classic peer that hang up on it', () => {
+    const strict =
+      (script: Script): Script =>
+      (text, client) =>
+        text.endsWith(':Hearsay/1') ? void client.end() : script(text, client);
+    const lab = new Lab(seedId);
+    lab.listen(seedId, strict(classicSeed(classicId)));
+    lab.listen(classicId, strict(acceptingClassicPeer(classicId)));
+    const peer = lab.startPeer({}, peerId);
+    lab.runUntil(() => recordsOf(peer, 'neighbor').length > 0);
+    expect(recordsOf(peer, 'neighbor')).toMatchObject([{ neighbor: classicId, kind: 'classic' }]);
+  });
+
+  test('over UDP forwards the datagram of a classic program to another with the same port', () => {
+    const cluster = new TestCluster({ ipOf: () => '10.0.0.3' });
+    const [author, other] = [toAddress(classicId), toAddress(otherId)];
+    const received: string[] = [];
+    const socket = cluster.simulator.listen(author, { onAccept: (client) => client.reset() });
+    cluster.simulator.listen(other, {
+      onAccept: (client) => client.reset(),
+      onDatagram: (_, bytes) => received.push(Buffer.from(bytes).toString()),
+    });
+    const peer = cluster.startWithoutSeeds(6001, {
+      neighbors: [author, other],
+      udp: { secret: 'secret', name: peerId, utcOffsetMsAt: () => 0 },
+      settings: { transport: 'udp', refusesClassic: true },
+    });
+    cluster.simulator.run({ forMs: 3_000 });
+    const time = new Date(cluster.simulator.wallMs).toLocaleString('en-GB', { timeZone: 'UTC' });
+    const text = `${time.replace(',', '')}hello`;
+    socket.sendDatagram(peer.address, text);
+    cluster.simulator.run({ forMs: 1_000 });
+    expect(recordsOf(peer, 'gossip-received')).toMatchObject([{ text: 'hello', from: classicId }]);
+    expect(received).toEqual([text]);
+  });
+
   test('A11: with the literal format reports a peer by its IP alone to a classic seed', () => {
     const lab = new Lab(seedId);
     const seed = lab.listen(seedId, classicSeed(classicId));

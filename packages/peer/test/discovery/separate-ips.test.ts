@@ -1,6 +1,13 @@
 /** Hearsay's adaptations to classic programs, and loopback addresses, with an IP for each node. */
+import { Random } from '@hearsay/common/random';
+import { Seed } from '@hearsay/seed/seed';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
-import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
+import {
+  recordsOf,
+  TestCluster,
+  testSigner,
+  toAddress,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import {
   acceptingClassicPeer,
@@ -235,6 +242,19 @@ describe('a peer on loopback', () => {
     lab.send('127.0.0.1:7000', seedId, `Dead Node:${localId}:${lab.timestamp}:127.0.0.1:7000`);
     const reports = lab.seeds.values().map((seed) => recordsOf(seed, 'dead-reported').length);
     expect([lab.listed, [...reports]]).toEqual([[], [1, 0]]);
+  });
+
+  test('is not proposed to the voting seed of another machine', () => {
+    const lab = new Lab(seedId, otherSeedId);
+    const seeds = lab.seedAddresses.map((self, index) => {
+      const majority = { signer: testSigner(self.ip), seedCount: 2 };
+      const parts = { self, seeds: lab.seedAddresses, random: new Random(index), majority };
+      return lab.simulator.spawn(self, (runtime) => new Seed({ ...parts, runtime }), 'seed');
+    });
+    lab.simulator.run({ forMs: 2_000 });
+    for (const id of [localId, otherId]) lab.join(id);
+    const voted = seeds.map((seed) => recordsOf(seed, 'voted').map(({ peer }) => peer));
+    expect(voted).toEqual([[localId, otherId], [otherId]]);
   });
 
   test('is not named to another machine that joins through its neighbor', () => {

@@ -10,14 +10,7 @@
  * may have a new key.
  */
 
-import {
-  type Address,
-  formatAddress,
-  formatEndpoint,
-  isLoopbackIp,
-  type NodeId,
-  sharesLoopback,
-} from '@hearsay/common/address';
+import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
@@ -25,6 +18,7 @@ import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import type { SeedLimits } from '../limits.js';
+import { mayName } from '../loopback-peers.js';
 import type { SeedSettings } from '../settings.js';
 import type { StoreWriter } from '../store/store-writer.js';
 import type { PeerKind } from '../voting-message.js';
@@ -152,11 +146,8 @@ export class Membership {
     firsthand.isPassedOn = !firsthand.isAmbiguous;
     // The other seeds may not probe, so they are told which of the peers at the IP is dead.
     const report = { ...firsthand.report, ...(firsthand.isAmbiguous && peer.address) };
-    const { self, settings } = this.context;
-    for (const forwarder of this.forwarders) {
-      const isLocal = sharesLoopback(self, forwarder.seed.address?.ip ?? '', settings.host);
-      if (isLocal || !isLoopbackIp(report.ip)) forwarder.forward(report);
-    }
+    for (const forwarder of this.forwarders)
+      if (mayName(this.context, peer.id, forwarder.seed)) forwarder.forward(report);
   }
 
   private rejectReport(

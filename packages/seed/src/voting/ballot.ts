@@ -291,7 +291,7 @@ export class Ballot implements ProbeTarget {
       if (last === undefined || last.event === 'abstained' || last.step !== step)
         this.record({ event: 'voted', peer: this.id, found, step, round });
     }
-    voters.broadcast(text + signature);
+    voters.broadcast(this.id, text + signature);
     if (isNew) this.count(vote);
     return true;
   }

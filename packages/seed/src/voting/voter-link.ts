@@ -12,6 +12,7 @@ import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { CloseReason } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import { mayName } from '../loopback-peers.js';
 import type { SeedContext } from '../membership/membership.js';
 import {
   certificateText,
@@ -120,8 +121,12 @@ export class VoterLink implements ConnectionHandler {
   /**
    * Drops the text if the seed does not vote. The next comparison or round repeats what matters.
    */
-  send(text: string): void {
+  private send(text: string): void {
     if (this.isVoting && this.connection) this.context.connections.send(this.connection, text);
+  }
+
+  sendAbout(peer: NodeId, text: string): void {
+    if (mayName(this.context, peer, this.seed)) this.send(text);
   }
 
   opened(connection: Connection): void {
@@ -217,7 +222,7 @@ export class VoterLink implements ConnectionHandler {
         this.backlog = undefined;
         return;
       }
-      this.send(certificateText(next.value));
+      this.sendAbout(next.value.peer, certificateText(next.value));
     }
     this.backlogTimer.after(limits.certificatePauseMs);
   }

@@ -79,8 +79,8 @@ export class Voters {
     return { among: among.sort(), missing: missing.sort() };
   }
 
-  broadcast(text: string): void {
-    for (const link of this.links) link.send(text);
+  broadcast(peer: NodeId, text: string): void {
+    for (const link of this.links) link.sendAbout(peer, text);
   }
 
   /** @param absence why the seed does not vote; undefined if it does. */

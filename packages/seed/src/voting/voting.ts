@@ -224,7 +224,7 @@ export class Voting {
     const seeds = this.voters.split(signers).among;
     this.context.log.writeRequired({ event: 'certified', peer, step, round, seeds });
     this.members.apply(certificate);
-    this.voters.broadcast(certificateText(certificate));
+    this.voters.broadcast(peer, certificateText(certificate));
     if (wasListed || isListing(step)) this.ballotFor(peer, peerKind).decided(wasListed);
   }
 

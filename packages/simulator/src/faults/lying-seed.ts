@@ -91,27 +91,30 @@ export class LyingSeed implements Interceptor {
       () => outsiders.map((outsider) => outsider.sign(statementText(statement))),
       () => this.heard.at(-1)?.signatures ?? [],
     ]);
-    this.send(certificateText({ ...statement, signatures: [own, ...others()] }));
+    this.send(statement, certificateText({ ...statement, signatures: [own, ...others()] }));
   }
 
   /** Sends an old message again, and completes an old vote with its own. */
   private replay(old: SignedStatement): void {
     const text = statementText(old);
-    if (old.signatures.length > 1) return this.send(certificateText(old));
-    this.send(text + old.signatures[0]);
-    this.send(certificateText({ ...old, signatures: [...old.signatures, this.signer.sign(text)] }));
+    if (old.signatures.length > 1) return this.send(old, certificateText(old));
+    this.send(old, text + old.signatures[0]);
+    this.send(
+      old,
+      certificateText({ ...old, signatures: [...old.signatures, this.signer.sign(text)] }),
+    );
   }
 
   private vote(statement: Statement): string {
     const text = statementText(statement);
     const signature = this.signer.sign(text);
-    this.send(text + signature);
+    this.send(statement, text + signature);
     return signature;
   }
 
-  private send(text: string): void {
+  private send({ peer }: Statement, text: string): void {
     this.isSendingLie = true;
-    this.seed.voting?.voters.broadcast(text);
+    this.seed.voting?.voters.broadcast(peer, text);
     this.isSendingLie = false;
   }
 }

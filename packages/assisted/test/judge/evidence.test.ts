@@ -83,6 +83,20 @@ expectVerdict('removed', 'unknown', 'the seed had never known the reported peer'
   run.wait(3_000).requestList('seed 1', 'peer 1');
 });
 
+expectVerdict(
+  'listed',
+  'unknown',
+  'the only list is older than the removal of the peer',
+  (run) => {
+    run.start().register('peer 1', 'seed 1');
+    run
+      .requestList('seed 1', 'peer 1')
+      .kill('peer 1')
+      .log('seed 1', 'removed', { about: 'peer 1' });
+  },
+  { about: ['peer 1'] },
+);
+
 expectVerdict('answers-liveness', 'unknown', 'a peer answers every second request', (run) => {
   const { left } = chain(run);
   for (const isAnswered of [false, true, false, true]) {

@@ -164,17 +164,13 @@ function judgeAnswers(run: Run, peer: NodeName, sender: NodeName): CheckResult |
   const events = last.map(({ event }) => event);
   if (last.length === strikes && last.every(({ answer }) => answer === 'none'))
     return failed(`${peer} did not answer ${strikes} liveness requests of ${sender}`, ...events);
-  if (last.length < answersMin) return undefined;
-  // The answer to a later request counts for the earlier ones too, but comes after their interval.
-  const answered = last.filter(
-    ({ event, answer, answeredMs = 0 }) =>
-      answer === 'given' && answeredMs < event.atMs + (1 - delayToleranceShare) * livenessMs,
-  );
-  const share = `${answered.length} of the last ${last.length} requests`;
-  const saw = `${peer} answered ${share} of ${sender}`;
-  return answered.length === last.length
-    ? passed(saw, ...events)
-    : unsure(`${saw} in time`, ...events);
+  const [first] = last;
+  if (first === undefined || last.length < answersMin) return undefined;
+  const since = requests.slice(requests.indexOf(first));
+  const rounds = roundsOf(since, livenessMs * duplicateShareMax).length;
+  const replies = since.reduce((sum, request) => sum + request.replies, 0);
+  const share = `${Math.min(replies, rounds)} of the last ${pluralize(rounds, 'request')}`;
+  return (replies >= rounds ? passed : unsure)(`${peer} answered ${share} of ${sender}`, ...events);
 }
 
 export const livenessChecks = {

@@ -38,7 +38,8 @@ const listed = livePeerCheck({
     const firstMs = Math.min(...ownSeeds.values());
     const known = seeds.flatMap((seed) => {
       const sinceMs = ownSeeds.get(seed) ?? Math.max(firstMs, run.startMs(seed));
-      return run.lists.conclusiveFor(peer, seed, sinceMs).at(-1) ?? [];
+      const currentMs = Math.max(sinceMs, lastRemovalMs(run, peer, seed));
+      return run.lists.conclusiveFor(peer, seed, currentMs).at(-1) ?? [];
     });
     const listing = known.filter(({ peers }) => peers.includes(peer));
     const saw = `${peer} is on ${listing.length} of ${pluralize(known.length, 'list')}`;
@@ -47,7 +48,7 @@ const listed = livePeerCheck({
     const unknown = seeds.length - known.length;
     if (listing.length + unknown >= needed)
       return unsure(
-        `${pluralize(unknown, 'seed')} sent no list after ${peer} had registered`,
+        `${pluralize(unknown, 'seed')} sent no current list that could show ${peer}`,
         ...events,
       );
     // A12 tells a seed to obey a report, even a false one or one about the peer's earlier process.
@@ -64,6 +65,13 @@ const listed = livePeerCheck({
     );
   },
 });
+
+/** An earlier list does not show whether the seed still lists the peer. */
+function lastRemovalMs(run: Run, peer: NodeName, seed: NodeName): number {
+  const report = run.reports.findLast(({ to, message }) => to === seed && message.dead === peer);
+  const line = run.lines.of(seed, 'removed').findLast(({ about }) => about === peer);
+  return Math.max(report?.atMs ?? 0, line?.atMs ?? 0);
+}
 
 const removed = deathCheck({
   rules: ['A12'],

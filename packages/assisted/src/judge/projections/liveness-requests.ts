@@ -12,6 +12,8 @@ export interface ObservedLivenessRequest {
   answer: 'none' | 'given' | 'unclear';
   /** When the first answer came, clear or not. */
   answeredMs?: number;
+  /** The replies that came before the next request. A late one may belong to an earlier request. */
+  replies: number;
 }
 
 /** Requests that are closer than this say nothing about the interval. */
@@ -41,14 +43,14 @@ export class LivenessRequests {
   apply(event: RunEvent): void {
     if (event.kind === 'pinged') {
       const request: ObservedLivenessRequest = event.answered
-        ? { event, answer: 'given', answeredMs: event.atMs }
-        : { event, answer: 'none' };
+        ? { event, answer: 'given', answeredMs: event.atMs, replies: 1 }
+        : { event, answer: 'none', replies: 0 };
       this.requests.getOrCreate(event.node, event.whom).push(request);
     }
     if (event.kind !== 'said') return;
     const { from, to, message } = event;
     if (message.kind === 'liveness-request') {
-      this.requests.getOrCreate(from, to).push({ event, answer: 'none' });
+      this.requests.getOrCreate(from, to).push({ event, answer: 'none', replies: 0 });
     } else if (message.kind === 'liveness-reply') this.recordAnswer(event, 'given');
     else if (message.kind === 'other') this.recordAnswer(event, 'unclear');
   }
@@ -72,6 +74,8 @@ export class LivenessRequests {
 
   private recordAnswer({ from, to, atMs }: RunEventOf<'said'>, answer: 'given' | 'unclear'): void {
     const requests = this.of(to, from);
+    const latest = requests.at(-1);
+    if (latest !== undefined && answer === 'given') latest.replies += 1;
     for (let index = requests.length - 1; index >= 0; index -= 1) {
       const request = requests[index] as ObservedLivenessRequest;
       if (request.answer === 'given' || request.answer === answer) break;

@@ -6,7 +6,7 @@
     - expect: asks-neighbors
       pass: peer \d asked peer \d \d+ times, with pauses of at most [\d.]+ s
     - expect: answers-liveness
-      pass: peer \d answered (2 of the last 2|3 of the last 3) requests of peer \d
+      pass: peer \d answered (2 of the last 2|3 of the last 3|4 of the last 4) requests of peer \d
     - expect: liveness-interval
       pass: the peers asked every 0.[7-9] s
     - kill: peer 1

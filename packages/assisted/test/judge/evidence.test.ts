@@ -97,6 +97,17 @@ expectVerdict(
   { about: ['peer 1'] },
 );
 
+expectVerdict(
+  'living-stay-listed',
+  'pass',
+  'a seed obeys an early report of a frozen peer',
+  (run) => {
+    run.start().wait(20_000).requestList('seed 1', 'peer 1', 'peer 2');
+    run.add({ kind: 'stopped', node: 'peer 2' }).wait(1_000).report('peer 1', 'seed 1', 'peer 2');
+    run.add({ kind: 'continued', node: 'peer 2' }).wait(1_000).requestList('seed 1', 'peer 1');
+  },
+);
+
 expectVerdict('answers-liveness', 'unknown', 'a peer answers every second request', (run) => {
   const { left } = chain(run);
   for (const isAnswered of [false, true, false, true]) {

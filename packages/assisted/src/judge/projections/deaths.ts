@@ -161,13 +161,16 @@ function detectableSinceMs(run: Run, node: NodeName, startEvent: Downtime['event
 export const removalMs = 2_000;
 
 /**
- * A report of the program's own peers about a live peer. A12 tells a seed to obey it, so only the
- * reporter is at fault. That excuse ends where the lab's guests accuse the same peer, since such a
- * scenario asks whether the seeds resist false reports.
+ * A report of the program's own peers about a live peer, which may be frozen. A12 tells a seed to
+ * obey it, so the seed is not at fault. That excuse ends where the lab's guests accuse the same
+ * peer, since such a scenario asks whether the seeds resist false reports.
  */
 export function mistakenReport(run: Run, peer: NodeName, untilMs: number) {
-  const reports = run.reports.filter(({ message: { dead }, atMs }) => {
-    if (atMs > untilMs || !run.wasUp(peer, atMs, atMs)) return false;
+  const reports = run.reports.filter((report) => {
+    const { atMs } = report;
+    const hasEnded = run.availability.downtimesIn(peer, atMs, atMs).some((one) => one.hasEnded);
+    if (atMs > untilMs || hasEnded) return false;
+    const dead = reportedNode(run, report);
     // While no peer is dead, a report with an IP alone may mean any of them.
     return dead ? dead === peer : !run.peers.some((one) => run.wasInterrupted(one, atMs, atMs));
   });

@@ -178,6 +178,8 @@ mutants:
   - name: neighbors-unasked
     defect: It sends no liveness requests, and takes an open connection as proof of life.
     loses: [probes-and-answers, reports-frozen-neighbor]
+    # Without requests, no run shows how many were missed.
+    hides: [three-misses-first]
     replace:
       - in: peer.py
         find: "if neighbor.waiting:"

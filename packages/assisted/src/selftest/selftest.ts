@@ -118,7 +118,7 @@ const variationsSchema = z.strictObject({
       defect: text,
       rubric: text.optional().describe('a file in rubrics/ that it is always graded by'),
       loses: z.array(text).min(1).describe('the items of the rubric that it must lose'),
-      hides: z.array(text).default([]).describe('the items that its crash must leave open'),
+      hides: z.array(text).default([]).describe('the items that its defect must leave open'),
       replace: replacements,
     }),
   ),
@@ -138,7 +138,7 @@ export interface Variation {
   readonly rubric?: ScenarioRubric;
   /** The titles of the items that it must lose: all of these and no others. */
   readonly loses: readonly string[];
-  /** The titles of the items that its crash must leave open. */
+  /** The titles of the items that its defect must leave open. */
   readonly hides?: readonly string[];
   readonly replace: Readonly<z.output<typeof replacements>>;
 }

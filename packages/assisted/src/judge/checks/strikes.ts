@@ -61,7 +61,8 @@ function judgeMisses(run: Run, { by, dead, event, death }: ReportedDeath): Check
     return passed(`${saw}; after ${strikes} it had asked ${question.to}`, question, ...evidence);
   if (seen > strikes) return failed(`${saw} instead of ${strikes}`, ...evidence);
   const fewest = Math.min(atLeast, strikes);
-  const doubt = `the run does not show whether it had missed ${fewest} or ${atMost} requests`;
+  const more = atMost > fewest + 1 ? `up to ${atMost}` : atMost;
+  const doubt = `the run does not show whether it had missed ${fewest} or ${more} requests`;
   return { ...unsure(`${reported}, and ${doubt}`, ...evidence), isUncounted: true };
 }
 

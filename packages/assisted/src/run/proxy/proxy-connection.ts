@@ -39,6 +39,12 @@ const unattributedMax = 32;
  */
 const exitDelayMs = 1_000;
 
+/**
+ * Data for a frozen node waits this long. The request that ends a freeze then arrives after the
+ * node has read its backlog, which many programs take for a single unknown message.
+ */
+const thawMs = 100;
+
 /** More is a flood, whose messages are not written apart. */
 const unframedBytesMax = 512;
 
@@ -197,10 +203,11 @@ export class ProxyConnection {
     let isFirstPiece = true;
     return {
       isPartial: (piece) => splitter?.isCutShort(piece.toString('latin1')) ?? false,
-      delayMs: () =>
-        this.dialer === undefined
-          ? 0
-          : proxy.conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
+      delayMs: () => {
+        if (this.dialer === undefined) return 0;
+        const [writer, reader] = this.inOrder(isFromDialer, this.dialer);
+        return proxy.conditions.delayMs(writer, reader) + (proxy.frozen.has(reader) ? thawMs : 0);
+      },
       partsOf: (piece) => this.partsOf(from, to, piece, isFirstPiece && isFromDialer),
       holdMs: (piece) => {
         const holdMs = proxy.holdMs?.(from, to, this.ownText(isFromDialer, piece)) ?? 0;

@@ -134,6 +134,22 @@
       between: [peers, peers]
     - wait: 3 liveness
 
+- title: The peers understand nothing of a read that has several requests
+  reference: reference
+  replace:
+    - in: node.py
+      find: "        if messages:\n"
+      with: "        if data.count(b'Liveness Request') > 1:\n            return\n        if messages:\n"
+  network: { seeds: 1, peers: 2 }
+  steps:
+    - start: everything
+    - wait-for: answers-liveness
+    - stop: peer 1
+      probes: 2
+    - expect: not-reported
+      pass: no peer reported peer 1 and peer 2
+    - wait: 2 liveness
+
 - title: The peers do not answer their neighbors
   reference: reference
   replace:

@@ -100,6 +100,13 @@ describe('what may be given', () => {
   expectVerdict(rare, 'fail', 'two large answers are sent at once', twice(10, false));
   expectVerdict(rare, 'pass', 'two large answers are a second apart', twice(1_000, false));
   expectVerdict(rare, 'unknown', 'the first of two large answers may be late', twice(600, false));
+  expectVerdict(rare, 'pass', 'the first of two large answers was seen to be late', (builder) => {
+    sendFileMessage(startWithFile(builder), 'guest 1', 'peer 1', 'getfile', { file: 'a.txt' });
+    for (const ms of [400, 600])
+      sendFileMessage(builder.wait(ms), 'peer 1', 'guest 1', 'filecontents', {
+        datagramBytes: 2_000,
+      });
+  });
   expectVerdict(rare, 'unknown', "the client's address is verified", twice(10, true));
 });
 

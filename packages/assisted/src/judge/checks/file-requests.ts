@@ -222,7 +222,9 @@ function judgeLargeAnswers(run: Run, answers: readonly SentFileMessage[]): Check
   const hasty = answers.slice(1).flatMap((answer, index) => {
     const before = answers[index] as SentFileMessage;
     const apartMs = answer.atMs - before.atMs;
-    if (apartMs >= largeAnswerIntervalMs) return [];
+    // A peer counts its second from the request, however long it takes to answer.
+    const { request = before } = run.files.all.find((one) => one.answers.includes(before)) ?? {};
+    if (answer.atMs - request.atMs >= largeAnswerIntervalMs) return [];
     const bytes = `${answer.message.datagramBytes} bytes`;
     const saw = `${from} sent ${to} ${bytes}, ${formatSeconds(apartMs)} after another large answer`;
     return (apartMs < largeAnswerIntervalMsMin ? failed : unsure)(saw, answer, before);

@@ -249,7 +249,11 @@ describe('a peer on loopback', () => {
     const seeds = lab.seedAddresses.map((self, index) => {
       const majority = { signer: testSigner(self.ip), seedCount: 2 };
       const parts = { self, seeds: lab.seedAddresses, random: new Random(index), majority };
-      return lab.simulator.spawn(self, (runtime) => new Seed({ ...parts, runtime }), 'seed');
+      return lab.simulator.spawn(
+        self,
+        (runtime) => new Seed({ ...parts, runtime, settings: {} }),
+        'seed',
+      );
     });
     lab.simulator.run({ forMs: 2_000 });
     for (const id of [localId, otherId]) lab.join(id);

@@ -1,6 +1,6 @@
 /** A node whose output is not read keeps running in bounded memory, answers others, and ends. */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
@@ -149,22 +149,28 @@ describe('a node in a terminal', () => {
   test.runIf(canOpenTerminal)(
     'reads no keys if another program shows its output (`seed | less`)',
     async () => {
-      const logDir = scratchFolder();
-      const pidFile = join(logDir, 'process');
-      const begin = async (behind: string) => {
+      const typeAt = async (behind: string) => {
         const node = spawnNode('idle', {
           role: 'seed',
           quiet: true,
-          logDir: scratchFolder(),
-          wrapCommand: (command) => inTerminal(`sh -c 'echo $$ > ${pidFile}; ${command}'${behind}`),
+          wrapCommand: (command) => inTerminal(`sh -c '${command}'${behind}`),
         });
-        // The node opens the terminal before it answers.
-        await untilAnswered(await untilStarted(node));
-        const files = `/proc/${readFileSync(pidFile, 'utf8').trim()}/fd`;
-        return readdirSync(files).map((file) => readlinkSync(join(files, file)));
+        const port = await untilStarted(node);
+        node.child.stdin.write('a key\n');
+        // After the terminal's echo, a node that reads keys has them by the time that it answers.
+        await until(() => node.out().includes('a key'));
+        await untilAnswered(port);
+        return node;
       };
-      expect(await begin('')).toContain('/dev/tty');
-      expect(await begin(' | cat')).not.toContain('/dev/tty');
+      const alone = await typeAt('');
+      await until(() => alone.out().includes('you typed a key'));
+
+      const signal = join(scratchFolder(), 'signal');
+      spawnSync('mkfifo', [signal]);
+      const piped = await typeAt(` | (cat ${signal}; sed "s/^/less got /" /dev/tty)`);
+      writeFileSync(signal, '');
+      await until(() => piped.out().includes('less got a key'));
+      expect(logOf(piped)).not.toContain('typed');
     },
   );
 });

@@ -140,7 +140,7 @@ test.concurrent('peers of silent seeds have no list', async () => {
   expect(outcomeOf(report, 'listed').verdict).not.toBe('pass');
   expect(outcomeOf(report, 'has-neighbors')).toMatchObject({
     verdict: 'fail',
-    saw: 'peer 1 is connected to none; peer 2 is connected to none',
+    saw: 'peer 1 is connected to no peer; peer 2 is connected to no peer',
   });
 });
 

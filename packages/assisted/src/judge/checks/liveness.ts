@@ -67,13 +67,13 @@ const livenessInterval = eventualCheck({
       return missingLiveness(run) ?? unsure(question);
     }
     const ownMs = medianOf(gapsMs) ?? 0;
-    const saw = `the peers asked every ${formatSeconds(ownMs)}`;
+    const saw = `the median time between two requests was ${formatSeconds(ownMs)}`;
     const [requests = []] = run.peers
       .flatMap((peer) => run.allPeers.map((other) => run.probes.of(peer, other)))
       .sort((a, b) => b.length - a.length);
     const events = requests.slice(-measuredIntervals).map(({ event }) => event);
     if (Math.abs(ownMs - wantedMs) <= toleranceMs) return passed(saw, ...events);
-    return failed(`${saw} instead of every ${formatSeconds(wantedMs)}`, ...events);
+    return failed(`${saw} instead of ${formatSeconds(wantedMs)}`, ...events);
   },
 });
 

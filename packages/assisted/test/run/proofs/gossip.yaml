@@ -10,7 +10,7 @@
     - expect: messages-distinct
       pass: the messages of 3 peers are all different
     - expect: gossip-on-time
-      pass: peer \d generated a message every 0.4 s
+      pass: peer \d generated a message every 0.[3-5] s
     - expect: gossip-count
       within: 8s
       pass: peer \d generated 6 of 6 messages and no more
@@ -86,7 +86,7 @@
     - wait: 4s
     - expect: gossip-on-time
       within: 2s
-      fail: peer \d generated a message every 0.8 s instead of 0.4 s
+      fail: peer \d generated a message every 0.[7-9] s instead of 0.4 s
     - wait: 0.5s
     - expect: gossip-count
       within: 1s

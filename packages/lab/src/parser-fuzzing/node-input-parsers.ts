@@ -1,5 +1,6 @@
 /** The parsers of what nodes read on their machine: files, options, typed lines and requests. */
 
+import { dirname } from 'node:path';
 import { parseConfig } from '@hearsay/common/config-text';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
@@ -19,6 +20,7 @@ import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { certificateFormatProblem, keyFormatProblem } from '@hearsay/runtime/keys/key-formats';
 import { parseSecrets } from '@hearsay/runtime/keys/secrets';
+import { reserveLog } from '@hearsay/runtime/log/log-name';
 import { findLogOwner } from '@hearsay/runtime/log/log-owner';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { Agent } from '@hearsay/service/agent';
@@ -139,6 +141,17 @@ export const nodeInputParsers: readonly Parser[] = [
       started,
       '   20.000  peer 4 crashes',
     ],
+  },
+  {
+    name: 'log reservation',
+    isCostly: true,
+    accepts: (text) => {
+      const dir = dirname(scratchFile('.peerlog_6001.txt.starting', text));
+      const log = reserveLog({ role: 'peer', address: '192.0.2.1:6001', port: 6001, dir });
+      log.release();
+      return log.path.endsWith('peerlog_6001.txt');
+    },
+    samples: ['{"address":"192.0.2.1:6001","process":1,"machine":"another"}'],
   },
   {
     name: 'typed line',

@@ -57,13 +57,10 @@ const reportsDead = reportCheck({
     if (neighbors.length === 0 && unread.length === 0)
       return missingReport(run) ?? unsure(`${node} had no live neighbor that was seen`);
     const forMs = formatSeconds(run.nowMs - atMs);
-    const had = neighbors.length > 0 ? `${formatNames(neighbors)} had it as a neighbor` : [];
-    const saw = [
-      `no seed got a report of ${node} in the ${forMs} after ${deathText(downtime)}`,
-      had,
-    ]
-      .flat()
-      .join(', though ');
+    const had =
+      neighbors.length > 0 ? `, though ${formatNames(neighbors)} had it as a neighbor` : '';
+    const when = `in the ${forMs} after ${deathText(downtime)}`;
+    const saw = `no seed got a report of ${node} ${when}${had}`;
     return notObservable(run, 'reported') ?? unlessUnread(unread, saw);
   },
 });

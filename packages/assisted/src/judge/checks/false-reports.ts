@@ -4,7 +4,6 @@
  */
 
 import { formatSeconds } from '@hearsay/common/number-format';
-import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import { shortestDeadlineOf } from '@hearsay/grader/run/host-load';
@@ -20,7 +19,7 @@ import {
   latestReportMs,
   reportedNode,
 } from '../projections/deaths.js';
-import { missesOf } from '../projections/misses.js';
+import { missesOf, roundsText } from '../projections/misses.js';
 import type { Run } from '../run.js';
 import { notObservable } from '../unseen.js';
 
@@ -76,7 +75,7 @@ function judgeFrozen(run: Run, { dead, by, event }: DeathClaim, freeze: Downtime
   const saw = `${by} reported ${dead} as dead ${after}`;
   const evidence = [event, ...requests, freeze.event];
   if (isNarrow) return unsure(`${saw}, but the grader may have resumed it too late`, ...evidence);
-  const rounds = `${pluralize(atMost, 'round')} of unanswered requests`;
+  const rounds = roundsText(atMost);
   return failed(atMost < strikes ? `${saw}, after at most ${rounds}` : saw, ...evidence);
 }
 

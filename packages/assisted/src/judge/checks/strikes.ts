@@ -1,7 +1,6 @@
 /** A node is reported after exactly three missed liveness requests (A11). */
 
 import { formatSeconds } from '@hearsay/common/number-format';
-import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
 import type { Check } from '../check.js';
@@ -17,7 +16,7 @@ import {
   type ReportedDeath,
   reportedDeaths,
 } from '../projections/deaths.js';
-import { missesOf } from '../projections/misses.js';
+import { missesOf, roundsText } from '../projections/misses.js';
 import { tokensOf, wordingOf } from '../projections/text-tokens.js';
 import type { Run } from '../run.js';
 
@@ -38,10 +37,6 @@ const threeMissesFirst = invariantCheck({
     return { results, unknownMessage: noDeathReported, missing: missingReport(run) };
   },
 });
-
-function roundsText(count: number): string {
-  return `${pluralize(count, 'round')} of unanswered requests`;
-}
 
 function judgeMisses(run: Run, { by, dead, event, death }: ReportedDeath): CheckResult {
   const { strikes } = run.expectedTiming;
@@ -73,8 +68,8 @@ function judgeUnreported(run: Run, { node, atMs, downtime }: DeadNode): CheckRes
   const isReadable = run.unreadReports(run.peers, atMs).length === 0;
   for (const peer of isReadable ? run.peers : []) {
     const { seen, requests } = missesOf(run, peer, node, downtime, run.nowMs);
-    const hasAsked = questionOf(run, peer, atMs, atMs, run.nowMs) !== undefined;
-    if (seen <= run.expectedTiming.strikes + 1 || hasAsked) continue;
+    if (seen <= run.expectedTiming.strikes + 1) continue;
+    if (questionOf(run, peer, atMs, atMs, run.nowMs) !== undefined) continue;
     const saw = `${peer} has not reported ${node} after ${roundsText(seen)}`;
     return { ...failed(saw, ...requests), isUncounted: true };
   }

@@ -23,26 +23,29 @@ export class Cuts {
   }
 
   separated(one: NodeName, other: NodeName, fromMs: number, toMs: number): boolean {
-    return this.of(one, other).some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
+    return during(this.of(one, other), fromMs, toMs).length > 0;
   }
 
   /** Whether any connection of a node was cut; without a node, any connection at all. */
   affected(node: NodeName | undefined, fromMs: number, toMs: number): boolean {
-    const cuts = node === undefined ? this.all : this.of(node);
-    return cuts.some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
+    return during(this.at(node), fromMs, toMs).length > 0;
   }
 
   /** Whether a peer was cut off from another. Cuts that only concern seeds leave gossip alone. */
   affectedGossip(peer: NodeName | undefined, fromMs: number, toMs: number): boolean {
-    return (peer === undefined ? this.all : this.of(peer)).some(
-      (cut) =>
-        cut.between.every((node) => roleOf(node) === 'peer') &&
-        cut.fromMs <= toMs &&
-        cut.toMs > fromMs,
-    );
+    const cuts = during(this.at(peer), fromMs, toMs);
+    return cuts.some(({ between }) => between.every((node) => roleOf(node) === 'peer'));
   }
 
   of(...nodes: readonly NodeName[]): Cut[] {
     return this.all.filter(({ between }) => nodes.every((node) => between.includes(node)));
   }
+
+  private at(node: NodeName | undefined): readonly Cut[] {
+    return node === undefined ? this.all : this.of(node);
+  }
+}
+
+function during(cuts: readonly Cut[], fromMs: number, toMs: number): Cut[] {
+  return cuts.filter((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
 }

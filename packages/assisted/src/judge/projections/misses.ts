@@ -8,6 +8,7 @@
  */
 
 import { medianOf } from '@hearsay/common/averages';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 import type { Run } from '../run.js';
 import type { Downtime } from './availability.js';
@@ -23,6 +24,10 @@ const lateExitShare = 0.05;
 const sameMomentMs = 250;
 /** A request that leaves together with the report has had no time for an answer, and is no miss. */
 const timeoutMsMin = 30;
+
+export function roundsText(count: number): string {
+  return `${pluralize(count, 'round')} of unanswered requests`;
+}
 
 export interface Misses {
   /** The rounds that have passed without an answer. */

@@ -67,7 +67,7 @@ const livenessInterval = eventualCheck({
       return missingLiveness(run) ?? unsure(question);
     }
     const ownMs = medianOf(gapsMs) ?? 0;
-    const saw = `the median time between two requests was ${formatSeconds(ownMs)}`;
+    const saw = `the median time between a peer's requests was ${formatSeconds(ownMs)}`;
     const [requests = []] = run.peers
       .flatMap((peer) => run.allPeers.map((other) => run.probes.of(peer, other)))
       .sort((a, b) => b.length - a.length);

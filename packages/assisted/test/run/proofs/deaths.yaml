@@ -8,7 +8,7 @@
     - expect: answers-liveness
       pass: peer \d answered (2 of the last 2|3 of the last 3|4 of the last 4) requests of peer \d
     - expect: liveness-interval
-      pass: the median time between two requests was 0.[6-9] s
+      pass: the median time between a peer's requests was 0.[6-9] s
     - kill: peer 1
     - expect: not-reported
       pass: no peer reported peer 2
@@ -113,7 +113,7 @@
       fail: peer \d sent peer \d no liveness request for [12].\d s
     - expect: liveness-interval
       within: 0.1s
-      fail: the median time between two requests was [12].\d s instead of 0.8 s
+      fail: the median time between a peer's requests was [12].\d s instead of 0.8 s
     - kill: peer 1
     - expect: reports-dead
       fail: no seed got a report of peer 1 in the [\d.]+ s after its death, though peer 2 had it .+

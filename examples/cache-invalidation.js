@@ -13,8 +13,7 @@ const secret = randomBytes(32).toString('hex');
 /** In production, each process calls this once, with `{ connect: ['web:7000'], port: 7000 }`. */
 async function startWebServer(name, place) {
   const cache = new Map();
-  const peer = await createPeer({ profile: 'lan', secret, ...place, name });
-  peer.on('warning', console.error);
+  const peer = await createPeer({ secret, ...place, name });
   peer.subscribe('cache', (message) => cache.delete(message.text));
   // A gap means that some invalidations are lost.
   peer.on('gap', () => cache.clear());

@@ -6,14 +6,7 @@
 import { createPeer } from 'hearsay';
 
 const [dataDir = 'data', ...connect] = process.argv.slice(2);
-const peer = await createPeer({
-  profile: 'lan',
-  host: '127.0.0.1',
-  connect,
-  dataDir,
-  control: 'on',
-});
-peer.on('warning', console.error);
+const peer = await createPeer({ connect, dataDir, control: 'on' });
 process.once('SIGINT', () => peer.close());
 console.log(`others can join at ${peer.address}`);
 

@@ -8,7 +8,7 @@ for (const rng of [1, 2, 3]) {
   test(`a server that is cut off goes offline, and comes back (rng ${rng})`, async () => {
     const network = createNetwork({ rng, loss: 0.02, delay: ['5ms', '40ms'] });
     async function start(name, connect) {
-      const peer = await network.createPeer({ profile: 'lan', connect });
+      const peer = await network.createPeer({ connect });
       const online = peer.map('online');
       await online.set(name, true, { ephemeral: true });
       return { peer, online };

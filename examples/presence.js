@@ -4,8 +4,7 @@
 import { createPeer } from 'hearsay';
 
 const [name = 'anonymous', ...connect] = process.argv.slice(2);
-const peer = await createPeer({ profile: 'lan', host: '127.0.0.1', connect });
-peer.on('warning', console.error);
+const peer = await createPeer({ connect });
 process.once('SIGINT', () => peer.close());
 console.log(`others can join at ${peer.address}`);
 

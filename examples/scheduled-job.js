@@ -6,8 +6,7 @@ import { createPeer } from 'hearsay';
 
 const tags = { role: 'worker' };
 const connect = process.argv.slice(2);
-const peer = await createPeer({ profile: 'lan', host: '127.0.0.1', connect, tags });
-peer.on('warning', console.error);
+const peer = await createPeer({ connect, tags });
 process.once('SIGINT', () => peer.close());
 console.log(`others can join at ${peer.address}`);
 

@@ -13,7 +13,7 @@ metadata:
 spec:
   # The service is headless, so the name "web" resolves to the IPs of the pods.
   clusterIP: None
-  # Pods must find each other before they are ready.
+  # Pods must find each other before they are ready, and the first one must find itself.
   publishNotReadyAddresses: true
   selector:
     app: web

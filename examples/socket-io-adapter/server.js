@@ -6,8 +6,7 @@ import { createAdapter } from './adapter.js';
 
 const [httpPort, port, ...connect] = process.argv.slice(2).map(Number);
 const host = '127.0.0.1';
-const peer = await createPeer({ profile: 'lan', host, port, connect });
-peer.on('warning', console.error);
+const peer = await createPeer({ port, connect });
 await peer.ready({ timeout: '30s' });
 
 const http = createServer();

@@ -52,6 +52,7 @@ test('every flag that a document names is one of a program', () => {
   const known = new Set(programs.flatMap(({ help }) => flagsOf(help)));
   const ofNode = [
     'cpu-prof',
+    'disable-warning',
     'enable-source-maps',
     'max-old-space-size',
     'max-semi-space-size',

@@ -4,7 +4,9 @@ import { skipFor } from '../kit/missing-tools.js';
 import type { Program } from '../kit/programs.js';
 import { hearsay, ipAt, ipv6At, Lan, whyNoHosts } from './hosts.js';
 
-const line = 'peer --profile lan --connect web:7000 --port 7000 --log-format json'.split(' ');
+const line = 'peer --profile lan --open --connect web:7000 --port 7000 --log-format json'.split(
+  ' ',
+);
 
 /** Starts two members, and waits until they have missed their name. */
 async function startEarly(context: TestContext, isIpv6First: boolean) {

@@ -32,7 +32,8 @@ test('a script gets the bytes of a message, and a query stays text', async () =>
     ...['--on', 'query=echo "$HEARSAY_QUERY_TEXT"$HEARSAY_TAG'],
   );
   const bytes = Buffer.alloc(2 ** 20, Buffer.from([0, 255, 10]));
-  expect(await other.publish(bytes, { topic: 'config' })).toMatchObject({ deliveredTo: 1 });
+  const result = await other.publish(bytes, { topic: 'config', receipts: true });
+  expect(result).toMatchObject({ deliveredTo: 1 });
   await logged(/handler-ended on=message:config /);
   expect(readFileSync(join(folder, 'copy')).equals(bytes)).toBe(true);
   const text = '$(echo no); `echo no`"';

@@ -45,19 +45,6 @@ test('a secret that a script has failed to fill in does not open the network', a
   });
 });
 
-test('a peer warns if strangers can run its handlers', async () => {
-  const warns = async (host: string, variables = {}) => {
-    const place = ['--host', host, '--advertise', '127.0.0.1:9'];
-    const peer = startPeer(['--no-seeds', ...place, '--on', 'message=true'], variables);
-    await expect.poll(() => peer.output).toContain('peer-started');
-    await peer.end();
-    return peer.output.includes('can run the handlers of this peer');
-  };
-  expect(await warns('0.0.0.0')).toBe(true);
-  expect(await warns('0.0.0.0', { HEARSAY_SECRET: newSecret() })).toBe(false);
-  expect(await warns('127.0.0.1')).toBe(false);
-});
-
 test('hearsay forget lets a member of an open TLS network return with a new key', async () => {
   const [port, ownPort] = [await freePort(), await freePort()];
   const peer = startPeer(['--overlay', 'mesh', '--transport', 'tls', '--port', `${port}`]);

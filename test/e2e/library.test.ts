@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { real } from '../../packages/library/test/nodes.js';
+import type { PeerOptions } from '../../packages/library/src/index.js';
+import { real, secret, textsOf } from '../../packages/library/test/nodes.js';
 import { root, scratchFolder } from '../kit/folders.js';
 import { skipFor } from '../kit/missing-tools.js';
 import { freePort } from '../kit/ports.js';
@@ -239,7 +240,7 @@ test('the commands talk to a peer of the library, and fetch what it shares', asy
   const share = scratchFolder();
   writeFileSync(join(share, 'notes.txt'), 'some notes');
   const folder = project(`
-    const peer = await createPeer({ noSeeds: true, share: ${JSON.stringify(share)} });
+    const peer = await createPeer(${JSON.stringify({ profile: 'course', noSeeds: true, share })});
     console.log(peer.address);
     for await (const { text } of peer) await peer.publish('echo-' + text);
   `);
@@ -254,17 +255,25 @@ test('the commands talk to a peer of the library, and fetch what it shares', asy
   expect(readFileSync(join(folder, 'notes.txt'), 'utf8')).toBe('some notes');
 });
 
-test('a program that exits as soon as its first message on a topic is published has sent it', async () => {
-  const subscriber = await real.createPeer({ overlay: 'mesh', topics: ['t'] });
-  const received = once(subscriber, 'message');
-  const folder = project(`
-    const peer = await createPeer({ overlay: 'mesh', connect: ['${subscriber.address}'] });
-    await peer.publish('last words', { topic: 't' });
+test.each<[string[], PeerOptions]>([
+  [['last', 'words'], {}],
+  [['last words'], { secret, host: '127.0.0.1' }],
+  [['last', 'words'], { profile: 'course', overlay: 'mesh' }],
+])(
+  'a program that exits as soon as it has published has sent %j (case %#)',
+  async (words, options) => {
+    const subscriber = await real.createPeer({ ...options, topics: ['t'] });
+    const texts = textsOf(subscriber);
+    const joining = { ...options, connect: [subscriber.address] };
+    const folder = project(`
+    const peer = await createPeer(${JSON.stringify(joining)});
+    for (const word of ${JSON.stringify(words)}) await peer.publish(word, { topic: 't' });
     process.exit(0);
   `);
-  await node(['program.mjs'], folder);
-  expect(await received).toMatchObject([{ text: 'last words' }]);
-});
+    await node(['program.mjs'], folder);
+    await expect.poll(() => texts).toEqual(words);
+  },
+);
 
 test('a library that a request has loaded keeps neither its context nor mocked timers', async () => {
   const folder = project('');

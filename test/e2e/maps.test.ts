@@ -95,14 +95,6 @@ describe('the peers of the guide', () => {
     // The other file in its folder belongs to a running peer.
     expect(brief.stderr).toBe('');
   });
-
-  test('do not keep a peer from starting if HEARSAY_DATA_DIR is meant only for seeds', async () => {
-    const line = 'HEARSAY_DATA_DIR=config.txt/seeds hearsay peer --no-seeds --port 8080 --name old';
-    const peer = session.start(line);
-    await peer.printed(/peer-started/);
-    expect(peer.stderr).toContain('cannot save maps in HEARSAY_DATA_DIR');
-    expect((await map('set m key 1', 'old')).exit).toBe(4);
-  });
 });
 
 /** Each value is large, so that many kills fall into a compaction of the file. */

@@ -431,7 +431,8 @@ function testInstalled(name: string, source: string, tsc: string): void {
     const program = `
       import { ConfigError } from 'hearsay';
       import { createNetwork } from 'hearsay/testing';
-      createNetwork().createPeer().catch((error) => console.log(error instanceof ConfigError));`;
+      const starting = createNetwork().createPeer({ strikes: 0 });
+      starting.catch((error) => console.log(error instanceof ConfigError));`;
     writeFileSync(join(project, 'common.cts'), program);
     const flags = '--strict --skipLibCheck --target es2022 --module node16';
     await run(`node "${tsc}" ${flags} common.cts`, project);

@@ -107,7 +107,12 @@ async function startPeers(count: number, hasPassword: boolean): Promise<(string 
   if (redisPasswordFile) writeFileSync(redisPasswordFile, password);
   const [connect, urls]: [string[], (string | undefined)[]] = [[], []];
   while (urls.length < count) {
-    const options = { profile: 'lan', host: '127.0.0.1', redis: 0, redisPasswordFile } as const;
+    const options = {
+      profile: 'lan',
+      host: '127.0.0.1',
+      redis: 0,
+      ...(redisPasswordFile && { redisPasswordFile }),
+    } as const;
     const peer = await createPeer({ ...options, connect });
     onTestFinished(() => peer.close());
     connect.push(peer.address);

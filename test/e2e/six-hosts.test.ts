@@ -21,7 +21,7 @@ import { type Host, hearsay, ipAt, Lan, whyNoHosts } from './hosts.js';
 const [commandLine = ''] = new Markdown('docs/guides/production.md').blocks
   .flatMap(({ lines }) => lines)
   .filter((line) => line.startsWith('hearsay peer '));
-const openLine = commandLine.replace(/ --secret-file \S+/, '');
+const openLine = commandLine.replace(/ --secret-file \S+/, ' --open');
 const names = ['web-1', 'web-2', 'web-3', 'web-4', 'web-5', 'web-6'];
 const handler = 'message:deploy=echo "$HEARSAY_MESSAGE_TEXT" >> handled';
 const patiently = { timeout: 90_000, interval: 150 };
@@ -124,8 +124,8 @@ class Cluster {
   }
 
   /** The name also lists the outsiders, so that connections are tried in both directions. */
-  updateRecords(): void {
-    const listed = this.random.shuffle([...this.members, ...this.outsiders]);
+  updateRecords(outsiders = this.outsiders): void {
+    const listed = this.random.shuffle([...this.members, ...outsiders]);
     this.lan.point('web', ...listed.map(({ number }) => number));
   }
 
@@ -165,11 +165,14 @@ class Cluster {
   }
 }
 
-/** The first half starts before the name exists, and each later member before its own record. */
+/**
+ * The first half starts before the name exists, and each later member before its own record. The
+ * outsiders are listed last, because a new cluster waits for a contact that may have the maps.
+ */
 async function startInRandomOrder(cluster: Cluster, secret: string): Promise<void> {
   for (const [index, name] of cluster.random.shuffle(names).entries()) {
     const { program } = await cluster.startMember(name, secret);
-    if (index >= names.length / 2) cluster.updateRecords();
+    if (index >= names.length / 2) cluster.updateRecords([]);
     else await cluster.until(() => expect(program.records('name-unresolved')).not.toEqual([]));
   }
   await cluster.untilTogether();
@@ -317,6 +320,7 @@ test('six hosts start, move, rotate their secret and heal a split, and outsiders
   await startInRandomOrder(cluster, oldSecret);
   await setKey(cluster.members[0], 'early');
   await untilKeys(cluster, cluster.members, ['early']);
+  cluster.updateRecords();
   await moveEveryMember(cluster, oldSecret);
   await rotateSecret(cluster, oldSecret, secret);
   await cluster.startOutsider('removed-secret', commandLine, oldSecret);

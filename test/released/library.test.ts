@@ -1,15 +1,25 @@
-/** Programs for the last release's library still compile strictly, and give the same results. */
-import { chmodSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+/**
+ * Programs for the last release's library still compile strictly, and give the same results, after
+ * the steps that the changelog gives for an upgrade.
+ */
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { copyOf, currentRelease, files, filesIn, root, run } from './harness.js';
+import { copyOf, currentRelease, files, filesIn, read, root, run } from './harness.js';
 import { unusedParts } from './unused-parts.js';
 
 const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
 const strictly =
   '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --verbatimModuleSyntax ' +
   '--module nodenext --target es2022 --lib es2023 --types node';
+
+/** Without seeds, a peer has the profile `course` only if it asks for it. */
+const upgraded = (program: string) =>
+  program.replaceAll(
+    /(?<=(?:\(|= )\{ )(?=overlay: 'mesh'|transport: 'udp', detect)/g,
+    "profile: 'course', ",
+  );
 
 describe('the programs for the released library', () => {
   const library = join(files, currentRelease, 'library');
@@ -24,7 +34,7 @@ describe('the programs for the released library', () => {
     const project = copyOf(currentRelease, 'keys');
     for (const name of ['first', 'second'])
       chmodSync(join(project, `${name}.public-test.key`), 0o600);
-    for (const name of programs) cpSync(join(library, name), join(project, name));
+    for (const name of programs) writeFileSync(join(project, name), upgraded(read(library, name)));
     writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
     mkdirSync(join(project, 'node_modules'));
     symlinkSync(root, join(project, 'node_modules/hearsay'));
@@ -32,8 +42,10 @@ describe('the programs for the released library', () => {
 
     await run(['node', tsc, ...strictly.split(' '), ...programs], project);
     for (const name of programs) {
-      const { stdout, stderr } = await run(['node', name.replace(/ts$/, 'js')], project);
-      // The library prints nothing, and a program exits by itself when its nodes are closed.
+      // These programs end with a loss that they do not listen for.
+      const flags = /^(losses|messages)/.test(name) ? ['--disable-warning=HearsayWarning'] : [];
+      const { stdout, stderr } = await run(['node', ...flags, name.replace(/ts$/, 'js')], project);
+      // The library prints no failure, and a program exits by itself when its nodes are closed.
       expect({ name, stdout, stderr }).toEqual({ name, stdout: 'done', stderr: '' });
     }
 

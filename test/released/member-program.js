@@ -27,7 +27,7 @@ const calls = {
   complaints: () => complaints,
   set: (key, value) => node.map('flags').set(key, value),
   entries: () => Object.fromEntries(node.map('flags')),
-  owners: (keys) => keys.map((key) => node.owner(key)?.name),
+  owners: (keys) => keys.map((key) => node.owner(key, { tags: {} })?.name),
 };
 
 process.on('message', async ({ id, method, values }) => {

@@ -189,7 +189,7 @@ describe('a closed network', () => {
   test('a seed and a peer serve the health checks, and each metric with its type and labels', async () => {
     const folder = closedFolder(currentRelease);
     await startNode(`seed ${closed} --http 9303`, folder);
-    await startNode(`${member} --http 9317 --redis 9318`, folder);
+    await startNode(`${member} --http 9317 --redis 9318 --open`, folder);
     const seriesIn = (text: string) =>
       text.replace(/version="[^"]*"/g, 'version').match(/^# TYPE .*|^hearsay_\S+/gm) ?? [];
     for (const [role, port] of Object.entries({ seed: 9303, peer: 9317 })) {

@@ -281,8 +281,11 @@ export interface MapSetOptions {
 }
 
 export interface OwnerOptions {
-  /** Only members with all these tags can be the owner. Default: all members. */
-  readonly tags?: Tags | undefined;
+  /**
+   * Only members with all these tags can be the owner. `{}` means all members, including those that
+   * do not run your program, such as a dashboard.
+   */
+  readonly tags: Tags;
   /** There is no owner unless this many of those members are alive. Default: no minimum. */
   readonly quorum?: number | undefined;
 }

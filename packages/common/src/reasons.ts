@@ -128,6 +128,8 @@ export type ConnectRefusal =
   | 'leaving'
   /** The peer has enough neighbors without this one. */
   | 'surplus'
+  /** The request is meant for a former member at this address, which the process is not. */
+  | 'stranger'
   | 'plain text'
   | 'needs --transport udp'
   /** The port only leads to the peer at this address. */

@@ -189,10 +189,17 @@ export function readHandoverTimeout(given: api.HandoverOptions): number | undefi
   return timeout === undefined ? undefined : readValue('timeout', timeout, handoverTimeouts, 'ms');
 }
 
-export function readOwnerOptions(key: string, given: api.OwnerOptions): api.OwnerOptions {
+export function readOwnerOptions(
+  key: string,
+  given: api.OwnerOptions | undefined,
+): api.OwnerOptions {
   if (typeof key !== 'string') throw invalidOption('key', key, 'Use a string.');
-  checkNames(given, ['tags', 'quorum']);
-  const { tags = {}, quorum } = given;
+  checkNames(given ?? {}, ['tags', 'quorum']);
+  const { tags, quorum } = given ?? {};
+  if (tags === undefined) {
+    const fix = "Name the members that run the job, like { tags: { role: 'worker' } }";
+    throw invalidOption('tags', tags, `${fix}. With { tags: {} }, any member can be the owner.`);
+  }
   refuseOption(tagsProblem(tags));
   return {
     tags: { ...tags },

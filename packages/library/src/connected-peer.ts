@@ -21,6 +21,7 @@ import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption } from './option-reader.js';
 import { realEnvironment } from './real-environment.js';
 import type * as api from './types.js';
+import { UnheardWarnings } from './unheard-warnings.js';
 import { gapWarning } from './warnings.js';
 
 const { defer } = realEnvironment;
@@ -34,6 +35,7 @@ export class PeerClient
   readonly #client: ControlClient;
   readonly #ended: Promise<void>;
   readonly #warnings = new TokenBucket(1, 1 / 60);
+  readonly #unheard = new UnheardWarnings();
   #isMonitoring = false;
 
   static async connect(options: api.ConnectOptions): Promise<api.ConnectedPeer> {
@@ -124,7 +126,12 @@ export class PeerClient
     if (event.event === 'message') this.emit('message', event.message);
     else if (event.event !== 'gap') this.emit(`member-${event.event}`, event.member);
     else if (!this.emit('gap', event.gap) && this.#warnings.take(realTime.monotonicMs()))
-      this.emit('warning', gapWarning(event.gap), { code: 'GAP' });
+      this.#warn(gapWarning(event.gap), { code: 'GAP' });
+  }
+
+  #warn(text: string, details: api.WarningDetails): void {
+    if (!this.emit('warning', text, details))
+      this.#unheard.print(text, details, realTime.monotonicMs());
   }
 }
 

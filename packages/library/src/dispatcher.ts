@@ -6,11 +6,13 @@
  * message even if its subscription has ended meanwhile. Only a removed handler is not called.
  */
 import type { EventEmitter } from 'node:events';
+import { sumOf } from '@hearsay/common/averages';
 import { quote } from '@hearsay/common/control-characters';
 import type { Timers } from '@hearsay/common/node/timers';
+import type { ServiceBehavior } from '@hearsay/common/options/service-options';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Agent } from '@hearsay/service/agent';
-import type { Run, Subscription } from '@hearsay/service/delivery/sink';
+import { isAutomaticGossip, type Run, type Subscription } from '@hearsay/service/delivery/sink';
 import type { Lane } from '@hearsay/service/link/windows';
 import { Unread } from '@hearsay/service/memory/unread';
 import { Backpressure } from './backpressure.js';
@@ -52,7 +54,7 @@ interface Waiting extends Received {
 export interface DispatcherHost {
   readonly peer: EventEmitter & { readonly closed: boolean; readonly address: string };
   readonly queueSize: number | undefined;
-  readonly yieldsAfterEachMessage: boolean;
+  readonly behavior: ServiceBehavior;
   readonly failed: FailureListener;
   notify(task: Task): void;
   gap(gap: api.Gap): void;
@@ -74,6 +76,7 @@ export class Dispatcher implements QueueHost {
   droppedCount = 0;
   private readonly backlogBytes = { messages: 0, maps: 0 };
   private readonly isBusy = { messages: false, maps: false };
+  private readonly held: Task[] = [];
   private readonly countedBuffers = new WeakSet<ArrayBufferLike>();
 
   constructor(
@@ -96,6 +99,9 @@ export class Dispatcher implements QueueHost {
     // A program that asks for longer queues wants them to be limited only by the budget.
     if ((this.host.queueSize ?? 0) > usualQueueSize) this.unread.share.bytesMax = Infinity;
     this.handlers.share = agent.memory.shares.subscriptions;
+    agent.life.workListeners.add(() => {
+      for (const task of this.held.splice(0)) this.schedule(task);
+    });
   }
 
   /** This runs inside the node, which shows only other members' messages to a validator. */
@@ -105,6 +111,7 @@ export class Dispatcher implements QueueHost {
     if (host.peer.closed || !this.agent.life.takesWork) return;
     // Repair can also bring what this address has published before a restart.
     if (origin === 'member' && messages[0]?.author === host.peer.address) return;
+    if (isAutomaticGossip(run) && this.isService) return;
     let bytes = 0;
     for (let at = 0; at < messages.length; at += 1) {
       const message = messages[at] as api.Message;
@@ -122,8 +129,19 @@ export class Dispatcher implements QueueHost {
       owed: run.owed,
     };
     this.addBacklog(bytes, 'messages');
-    host.notify(waiting);
+    this.schedule(waiting);
   };
+
+  private get isService(): boolean {
+    const { topics, patterns } = this.agent.table.live;
+    return !this.host.behavior.showsAutomaticGossip || topics.size + patterns.size > 0;
+  }
+
+  /** Messages and their gaps wait while the peer lacks the maps. */
+  schedule(task: Task): void {
+    if (this.agent.life.lacksMaps) this.held.push(task);
+    else this.host.notify(task);
+  }
 
   /** Data may be a view of a whole frame, which then stays in memory too. */
   private pinnedBytesOf({ data }: api.Message): number {
@@ -209,7 +227,7 @@ export class Dispatcher implements QueueHost {
     if (listenerCount > 0) host.peer.emit('message', message);
     // A program that waits with `once` needs its turn.
     const isAwaited = listenerCount > 0 && host.peer.listenerCount('message') !== listenerCount;
-    if (isAwaited || host.yieldsAfterEachMessage) return 'waits';
+    if (isAwaited || host.behavior.yieldsAfterEachMessage) return 'waits';
     return isReaderAtWork ? 'reads' : 'follows';
   }
 
@@ -228,7 +246,7 @@ export class Dispatcher implements QueueHost {
 
   /** Whether the program has messages in hand. */
   get isRunning(): boolean {
-    const hasBacklog = this.backlogBytes.messages > 0 && this.inbox.size > 0;
+    const hasBacklog = this.backlogBytes.messages > 0 && this.inbox.size + this.held.length > 0;
     if (hasBacklog || this.handlers.isRunning) return true;
     return this.queue.isInUseSince(this.environment.monotonicMs() - loopPatienceMs);
   }
@@ -236,8 +254,16 @@ export class Dispatcher implements QueueHost {
   /** Names the messages that the program has not finished. */
   get unfinished(): string[] {
     const { handlers, queue } = this;
-    if (!queue.hasReaders || queue.length === 0) return handlers.unfinished;
-    return [...handlers.unfinished, `${pluralize(queue.length, 'message')} of a loop`];
+    const counts = {
+      'of a loop': queue.hasReaders ? queue.length : 0,
+      'that came before the maps': sumOf(this.held, (task) =>
+        typeof task === 'function' ? 0 : task.run.messages.length,
+      ),
+    };
+    const texts = Object.entries(counts).flatMap(([what, count]) =>
+      count > 0 ? `${pluralize(count, 'message')} ${what}` : [],
+    );
+    return [...handlers.unfinished, ...texts];
   }
 
   // The queues

@@ -1,10 +1,17 @@
 /**
  * What a seed and a peer inside another program share: their start and end, their log and their
- * warnings. They leave the process alone: they handle no signal, never exit, and print nothing.
+ * warnings. They handle no signal, and never exit. They print only the
+ * failures and losses that the program does not hear.
  */
 import type { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
-import { type Address, formatAddress, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
+import {
+  type Address,
+  addressOf,
+  formatAddress,
+  isLoopbackIp,
+  type NodeRole,
+} from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import { OperatorEvents } from '@hearsay/common/log/operator-events';
@@ -25,7 +32,9 @@ import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
 import { Inbox, type Task } from './inbox.js';
 import { ListenedEmitter } from './listened-emitter.js';
+import { callLogger } from './loggers.js';
 import type { NodeEvents, PeerOptions, WarningCode, WarningDetails } from './types.js';
+import { UnheardWarnings } from './unheard-warnings.js';
 import { codeOfEvent, warningOf } from './warnings.js';
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
@@ -39,6 +48,8 @@ interface Values {
 interface WarningExtras extends Pick<WarningDetails, 'error'> {
   /** Whether the program hears the warning although the node is closing. */
   readonly isAboutClosing?: boolean | undefined;
+  /** Whether it reports no failure and no loss, and so is not printed if the program ignores it. */
+  readonly isHarmless?: boolean | undefined;
 }
 
 /**
@@ -73,7 +84,10 @@ export abstract class EmbeddedNode<
   /** The events of the start wait here until the caller has the node and can listen. */
   #heldEvents: Task[] | undefined = [];
   /** The warnings of the start wait for the first listener, however late it is added. */
-  readonly #unheard: (() => void)[] = [];
+  readonly #ofStart: (() => void)[] = [];
+  readonly #unheard = new UnheardWarnings();
+  /** Whether `close` was emitted, which is the last event. */
+  #hasEnded = false;
   #closing: Promise<void> | undefined;
   readonly #quietUntilMs = new BoundedMap<string, number>(warnedSubjectsMax);
   readonly #onAbort = () => void this.close();
@@ -106,8 +120,10 @@ export abstract class EmbeddedNode<
     return (this.#running as RunningNode<N>).node;
   }
 
-  protected get listensOnLoopback(): boolean {
-    return this.#setup?.listen.every(({ ip }) => isLoopbackIp(ip)) === true;
+  /** Whether other machines can reach the node. None reaches a simulated one. */
+  protected get isExposed(): boolean {
+    const ips = [...(this.#setup?.listen ?? []), addressOf(this.address)].map(({ ip }) => ip);
+    return this.environment.passTimeUntil === undefined && !ips.every(isLoopbackIp);
   }
 
   /** The end of a warning about other nodes that do not answer. */
@@ -140,7 +156,9 @@ export abstract class EmbeddedNode<
   ): Promise<this> {
     const { environment } = this;
     const { signal, knownPeers } = this.#options;
-    const warn: Machine['warn'] = (line, code = 'CONFIGURATION') => this.warn(line, code);
+    // What does not stop the start is only advice, unless data is missing.
+    const warn: Machine['warn'] = (line, code = 'CONFIGURATION') =>
+      this.warn(line, code, { isHarmless: this.#heldEvents !== undefined && code !== 'DATA_FILE' });
     if (values().logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       const search = findNeutralContext();
@@ -189,22 +207,25 @@ export abstract class EmbeddedNode<
   }
 
   protected warn(line: string, code: WarningCode, more: WarningExtras = {}): void {
-    const { isAboutClosing, ...exception } = more;
+    const { isAboutClosing, isHarmless, ...exception } = more;
     const details: WarningDetails = { code, ...exception };
     const { logger } = this.#options;
     const text = withOptionNames(line, optionTables[this.#role]);
-    if (logger !== undefined) this.inbox.add(() => logger.warn(text, details));
+    if (logger !== undefined) this.inbox.add(() => callLogger(logger, 'warn', text, details));
     const isOfStart = this.#heldEvents !== undefined;
-    const emit = () => {
-      const isHeard = (this as EventEmitter).emit('warning', text, details);
-      if (!isHeard && isOfStart) this.#unheard.push(emit);
+    const emit = () => !this.#hasEnded && (this as EventEmitter).emit('warning', text, details);
+    const report = () => {
+      if (emit()) return;
+      if (isOfStart) this.#ofStart.push(emit);
+      if (logger === undefined && !isHarmless)
+        this.#unheard.print(text, details, this.environment.monotonicMs());
     };
-    if (isAboutClosing) this.inbox.add(emit);
-    else this.notify(emit);
+    if (isAboutClosing) this.inbox.add(report);
+    else this.notify(report);
   }
 
   protected override listenerAdded(event: string): void {
-    if (event === 'warning') for (const emit of this.#unheard.splice(0)) this.notify(emit);
+    if (event === 'warning') for (const emit of this.#ofStart.splice(0)) this.notify(emit);
   }
 
   close(): Promise<void> {
@@ -228,6 +249,7 @@ export abstract class EmbeddedNode<
       this.inbox.add(() => {
         done();
         this.onClosed?.();
+        this.#hasEnded = true;
         (this as EventEmitter).emit('close');
       });
     });
@@ -272,10 +294,10 @@ export abstract class EmbeddedNode<
     if (record.event === 'neighbor' || record.event === 'majority-reached') this.#cause = undefined;
     const warning = warningOf(record, () => this.connectionHint);
     if (warning === undefined) return;
-    const { text, subject, isCause, isAboutClosing } = warning;
+    const { text, subject, isCause, ...extras } = warning;
     if (isCause) this.#cause = text;
     if (subject === undefined || this.mayWarn(subject))
-      this.warn(text, codeOfEvent(record.event), { isAboutClosing });
+      this.warn(text, codeOfEvent(record.event), extras);
   }
 
   #tellLogger(record: LogRecord): void {
@@ -288,7 +310,7 @@ export abstract class EmbeddedNode<
     // The message list is printed for the user of a terminal, but would flood a program's log.
     const isShown = isForScreen(record) && !record.event.startsWith('ml-');
     const level = isShown || this.#filter !== undefined ? 'info' : 'debug';
-    this.inbox.add(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
+    this.inbox.add(() => callLogger(logger, isWarning ? 'warn' : level, line, { record }));
   }
 
   #publicError(error: unknown): unknown {

@@ -12,6 +12,7 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import { pluralize } from '@hearsay/common/pluralize';
 import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
+import { accessRemedies, hasAccessRule } from '@hearsay/peer/settings/access';
 import { behaviorOf } from '@hearsay/peer/settings/behavior';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
@@ -42,11 +43,17 @@ import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, TimeoutError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
-import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
+import {
+  type EmbeddedPeerValues,
+  readPeerOptions,
+  readTopicLimits,
+  refuseOption,
+} from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import { checkFunction, type FailureListener, shown, verdictOf } from './program-functions.js';
 import { ProgramResponder } from './program-responder.js';
 import { RunningCalls } from './running-calls.js';
+import { sendAtExit } from './send-at-exit.js';
 import { type MapCall, SharedMap } from './shared-map.js';
 import type { Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -80,6 +87,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   /** A closing peer goes on serving its program until the work in hand has finished. */
   #isServing = true;
   #worker: ClusterWorker | undefined;
+  #stopSendingAtExit: (() => void) | undefined;
   #controlSocket: { close(): void } | undefined;
 
   static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
@@ -97,7 +105,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     this.#dispatcher = new Dispatcher(environment, this.inbox, {
       peer: this as EventEmitter & this,
       queueSize: this.#values.queueSize,
-      yieldsAfterEachMessage: behaviorOf(this.#values).yieldsAfterEachMessage,
+      behavior: behaviorOf(this.#values),
       failed: this.#failed,
       notify: this.notify.bind(this),
       gap: (gap) => {
@@ -136,7 +144,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   readonly #warnIfAlone = ({ sentTo }: api.PublishResult): void => {
-    if (sentTo === 0 && this.mayWarn('alone')) this.warn(aloneWarning, 'PUBLISHED_ALONE');
+    if (sentTo === 0 && this.mayWarn('alone'))
+      this.warn(aloneWarning, 'PUBLISHED_ALONE', { isHarmless: true });
   };
 
   readonly #usualPublish = { mayOvertake: true, isPaced: true, onValue: this.#warnIfAlone };
@@ -322,12 +331,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     }
   }
 
-  owner(key: string, given: api.OwnerOptions = {}): api.MemberInfo | undefined {
+  owner(key: string, given: api.OwnerOptions): api.MemberInfo | undefined {
     const options = readOwnerOptions(key, given);
     return this.#isServing ? this.node.agent.useOwners().of(key, options) : undefined;
   }
 
-  watchOwner(key: string, listener: api.OwnerListener, given: api.OwnerOptions = {}) {
+  watchOwner(key: string, listener: api.OwnerListener, given: api.OwnerOptions) {
     if (typeof listener !== 'function')
       throw invalidOption('listener', listener, 'Use a function.');
     let hasEnded = false;
@@ -343,7 +352,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   readonly #failed: FailureListener = (code, what, error) => {
     this.#monitor.add('handler-failed');
-    if (this.mayWarn(what)) this.warn(`${what}: ${shown(error)}`, code, { error });
+    if (this.mayWarn(what))
+      this.warn(`${what}: ${shown(error)}`, code, { error, isAboutClosing: true });
   };
 
   /** Two modules of one program can each set their function, without knowing of the other. */
@@ -355,14 +365,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   respond(responder: api.Responder | undefined): void {
     checkFunction('responder', responder);
+    if (responder !== undefined && this.isExposed && !hasAccessRule(this.#values)) {
+      const risk = `anyone who can reach ${this.address} could call the responder of this peer`;
+      refuseOption(withOptionNames(`${risk}: ${accessRemedies}`, optionTables.peer));
+    }
     this.#warnIfReplaced('respond()', 'RESPONDER_REPLACED', this.#responder.call, responder);
     this.#responder.call = responder;
-    if (responder === undefined) return;
-    const isOpen = closedBy(this.#values) === undefined && !this.listensOnLoopback;
-    if (isOpen && this.mayWarn('open responder')) {
-      const risk = `anyone who can reach ${this.address} can query the responder of this peer`;
-      this.warn(`${risk}: close the network with a \`secret\``, 'OPEN_RESPONDER');
-    }
   }
 
   validate(topic: string, validator: api.Validator | undefined): void {
@@ -410,7 +418,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #handleEvent(event: AgentEvent): void {
-    if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
+    if (event.event === 'gap') this.#dispatcher.schedule(() => this.#emitGap(event.gap));
     else if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
   }
 
@@ -419,7 +427,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected handleRecord(record: LogRecord): void {
-    if (record.event === 'redis-listening') this.redisUrl = record.url;
+    if (record.event === 'redis-listening')
+      this.redisUrl = withPassword(record.url, this.#values.redisPassword);
     else if (record.event === 'neighbor') {
       this.notify(() => {
         if (!this.closed) this.node.lookUp(record.neighbor);
@@ -454,6 +463,13 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent, discovery } = running.node;
     this.#listen(running.node);
+    const { endTurn } = running;
+    if (endTurn !== undefined && !running.node.context.settings.yieldsAfterEachMessage) {
+      this.#stopSendingAtExit = sendAtExit(() => {
+        agent.hurry();
+        endTurn();
+      });
+    }
     const { control, connect, neighbors, http } = this.#values;
     this.#worker?.keepEntranceOpen({
       peer: running.node,
@@ -477,7 +493,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
       const problem = `no peer of ${flag} has accepted this one yet`;
-      this.warn(`${problem}: ${this.connectionHint}`, 'NOT_JOINED');
+      this.warn(`${problem}: ${this.connectionHint}`, 'NOT_JOINED', { isHarmless: true });
     }
   }
 
@@ -549,12 +565,18 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   protected override onReleased(): void {
     this.#worker?.close();
+    this.#stopSendingAtExit?.();
   }
 
   protected override onClosed(): void {
     for (const queue of [this.#dispatcher.queue, ...this.#handlers.queues]) queue.end();
     this.#calls.failAll({ ...closedError(), unconfirmed: true });
   }
+}
+
+/** redis-cli takes an empty user for a name, so the URL names the only user. */
+function withPassword(url: string, password: string | undefined): string {
+  return password === undefined ? url : url.replace('//', `//default:${password}@`);
 }
 
 function closedError(call = 'the call') {

@@ -50,6 +50,8 @@ export interface RunningNode<N> {
   /** Opens a control socket. Simulated nodes have none. */
   serveControl?(peer: Parameters<typeof serveControl>[1]): ReturnType<typeof serveControl>;
   serveEntrance?(server: Server): void;
+  /** Ends the turn at once, and writes to the sockets. Simulated nodes have none. */
+  readonly endTurn?: () => void;
   /** Frees the sockets after the node's exit. */
   release(): Promise<void>;
 }

@@ -59,11 +59,13 @@ export function offeredRows(options: Options) {
 }
 
 /** Rewrites the flags in a message as options: `--transport tls` becomes `transport: 'tls'`. */
-export function withOptionNames(line: string, options: Options): string {
+export function withOptionNames(given: string, options: Options): string {
+  const line = given.replace('--secret-file (or HEARSAY_SECRET)', '`secret` or --secret-file');
   const flagPattern = /(?<=^|\s)(--[a-z-]+)(?: (tls|udp|mesh|::)| DIR| IP:PORT)?/g;
   return line.replace(flagPattern, (whole, flag: string, value: string | undefined) => {
     const name = offeredRows(options).find(({ row }) => row.flag === flag)?.name;
     if (name === undefined) return whole;
+    if (name === 'open') return '`open: true`';
     return value === undefined ? `\`${name}\`` : `\`${name}: '${value}'\``;
   });
 }

@@ -1,5 +1,6 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
 
+import { randomBytes } from 'node:crypto';
 import { isObject } from '@hearsay/common/json';
 import type { Options } from '@hearsay/common/options/builders';
 import type { SecretValue } from '@hearsay/common/options/node-options';
@@ -16,6 +17,7 @@ import {
 import { withPreset } from '@hearsay/peer/settings/presets';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { type SeedSettings, seedOptions } from '@hearsay/seed/settings';
+import { guardsClosedNetwork } from '@hearsay/service/cli/redis-port';
 import { publishRates } from '@hearsay/service/publishing/publish-rate';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
@@ -27,6 +29,8 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly queueSize: number | undefined;
   readonly echo: boolean;
   readonly publishRate: number;
+  /** The password that the library has made for its Redis port. */
+  readonly redisPassword: string | undefined;
   /** The option `port`, if this is a worker that listens on another port. */
   readonly givenPort?: number;
 }
@@ -61,8 +65,11 @@ export function readPeerOptions(
   const read = readOptions(peerOptions, { ...asFlags, control, logLiveness });
   const isGiven = (key: string) =>
     givenKeys(peerOptions, options).includes(key) || (key === 'config' && hasSeeds);
-  const values = { ...withPreset(read, isGiven), ...readSecret(options) };
   const source = seedSource(options, environment.defaultSeeds('peer'));
+  // The seeds of a simulated network count as given. A config.txt that happens to be here does not.
+  const isOfCourse = isGiven('config') || (usesSeeds(read) && (source.seeds?.length ?? 0) > 0);
+  const preset = options.profile === undefined && !isOfCourse ? 'lan' : read.preset;
+  const values = { ...withPreset({ ...read, preset }, isGiven), ...readSecret(options) };
   if (usesSeeds(values) && source.seeds?.length === 0) {
     throw new ConfigError(
       'INVALID_OPTION',
@@ -85,11 +92,13 @@ export function readPeerOptions(
   const rates = integer({ min: 1, max: Math.min(max, 1e8), example: Math.min(usual, 1_000) });
   const queueSize = options.queueSize ?? undefined;
   const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
+  const needsPassword = guardsClosedNetwork(values) && values.redisPasswordFile === undefined;
   return {
     ...values,
     ...source,
     publishRate: rate === usual ? usual : readValue('publishRate', rate, rates),
     echo,
+    redisPassword: needsPassword ? randomBytes(24).toString('hex') : undefined,
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',
@@ -100,17 +109,15 @@ export function readPeerOptions(
   };
 }
 
-/** The error must not quote the value. An explicit `undefined` is often a missing variable. */
-function readSecret(options: object): SecretValue {
-  if (!('secret' in options)) return {};
+/** The error must not quote the value. */
+function readSecret(options: PeerOptions | SeedOptions): SecretValue {
+  if (options.secret === undefined) return {};
   const lines: unknown[] = [options.secret].flat();
   if (lines.every((line) => typeof line === 'string')) return { secret: lines.join('\n') };
-  const { secretFile, ca } = options as PeerOptions;
-  if (options.secret === undefined && (secretFile ?? ca) !== undefined) return {};
   throw new ConfigError(
     'INVALID_OPTION',
     `secret: a value of type ${typeof options.secret} is not valid. Use the text that ` +
-      '`hearsay secret` prints, or leave the option out for a network that anyone can join.',
+      '`hearsay secret` prints.',
   );
 }
 

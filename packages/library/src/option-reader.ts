@@ -38,11 +38,27 @@ function unknownOption(unknown: string, names: readonly string[]): ConfigError {
 
 /** The value of each row of a table: the one that the program has given, or the default. */
 export function readOptions<O extends Options>(options: O, given: object): Values<O> {
+  refuseUnset(options, given as Record<string, unknown>);
   const values = offeredRows(options).map(({ key, name, row }) => [
     key,
     readOption(name, row, (given as Record<string, unknown>)[name]),
   ]);
   return { ...defaultsOf(options), ...Object.fromEntries(values) };
+}
+
+/** A program may name all of these and set only one, since each closes the network. */
+const closingNames = ['secret', 'secretFile', 'ca'];
+
+/** An explicit `undefined` usually comes from a missing environment variable. */
+function refuseUnset(options: Options, given: Record<string, unknown>): void {
+  const isClosed = closingNames.some((name) => given[name] !== undefined);
+  const names = offeredRows(options).flatMap(({ name, row }) => (row.isForSecurity ? name : []));
+  for (const name of ['secret', ...names]) {
+    if (!(name in given) || given[name] !== undefined) continue;
+    if (isClosed && closingNames.includes(name)) continue;
+    const fix = 'Check the variable that should set it, or leave the option out to do without it.';
+    throw invalidOption(name, undefined, fix);
+  }
 }
 
 /** The keys of the rows to which the program has given a value. */

@@ -75,6 +75,7 @@ async function start<N extends Node>(
     hasExited: false,
     serveControl: serveControl.bind(undefined, listening.listenAddress),
     serveEntrance: runtime.serveEntrance.bind(runtime),
+    endTurn: () => runtime.endTurn(),
     release: async () => {
       await runtime.flushed();
       // A socket that is closed with unread bytes is reset, which can discard the last sent ones.

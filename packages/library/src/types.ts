@@ -40,7 +40,7 @@ export interface HandlerOptions extends TopicOptions {
 /** Gets each message of a subscription. If it throws or rejects, the peer emits a `warning`. */
 export type TopicHandler = (message: api.TopicMessage) => unknown;
 
-/** A winston logger, `console`, or any object with these methods. */
+/** `console`, a logger of winston or pino, or any object with these methods. */
 export interface Logger {
   info(line: string, details: LogDetails): unknown;
   warn(line: string, details: LogDetails): unknown;
@@ -53,7 +53,7 @@ export interface LogDetails extends Partial<WarningDetails> {
   readonly record?: { readonly event: string; readonly [field: string]: unknown };
 }
 
-/** An option that is `undefined` has its default. */
+/** An option that is `undefined` has its default, unless it names a secret, key or certificate. */
 type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
 /** The flags of a command as options. `Own` has the new ones, and those that differ from a flag. */
@@ -70,7 +70,8 @@ interface NodeSettings {
    * Turns TLS on, and admits only nodes that share a secret with this one. `hearsay secret` prints
    * a new one. Give a list while you replace a secret, or use `secretFile`, which is read again
    * when it changes. The value `undefined` is an error, so that a missing environment variable
-   * cannot open the network. Default: anyone can join.
+   * cannot open the network. Default: none, so that the profile `lan` needs `ca` or `open` to leave
+   * loopback.
    */
   secret: string | readonly string[];
   /** A file with such secrets. Default: none. The library does not read `HEARSAY_SECRET`. */
@@ -90,21 +91,28 @@ interface NodeSettings {
 
 interface PeerSettings extends NodeSettings {
   /**
-   * A set of defaults, which any other option overrides. Default: `course`, for the assignment.
+   * A set of defaults, which any other option overrides. Default: `lan`, or with `seeds` or
+   * `config` the profile `course`, which is for the assignment.
    *
-   * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, listen where
-   * other machines reach them, and detect a dead member within seconds. `logger` and `logDir` get
-   * only what an operator needs. See docs/guides/production.md#what-the-profile-lan-does.
+   * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, and detect a
+   * dead member within seconds. `logger` and `logDir` get only what an operator needs. See
+   * docs/guides/production.md#what-the-profile-lan-does.
    */
   profile: 'course' | 'lan';
   /**
    * IP to listen on. Default: 127.0.0.1, or this machine's IP on the route to the peer's seeds or
    * contacts if one of them is on another machine.
    *
-   * With `profile: 'lan'`, a peer without contacts listens on the IP of the default route. Give
-   * `'127.0.0.1'` to keep other machines out.
+   * With the profile `lan`, any IP but loopback needs `secret`, `secretFile`, `ca` or `open`. With
+   * one of these, a peer without contacts listens on the IP of the default route.
    */
   host: string;
+  /**
+   * Lets a peer with the profile `lan` leave loopback without a secret, so that anyone who reaches
+   * it can join. In a closed network, it lets Redis clients on this machine in without a password.
+   * Default: false.
+   */
+  open: boolean;
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
   neighbors: readonly (string | number)[];
   /**
@@ -125,7 +133,8 @@ interface PeerSettings extends NodeSettings {
   echo: boolean;
   /**
    * Lets Redis clients publish and subscribe at this port or `HOST:port`; 0 = any free port. The
-   * host is 127.0.0.1 unless it is given, and one that is not loopback needs `redisPasswordFile`.
+   * host is 127.0.0.1 unless it is given, and in an open network any other needs
+   * `redisPasswordFile`. A closed network without that file gets a password in `redisUrl`.
    * Default: off. The nodes of `hearsay/testing` serve nothing.
    */
   redis: number | string;
@@ -159,8 +168,8 @@ export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
 
 /**
  * The flags of `hearsay peer` in camel case, except for `--quiet`, `--stdin` and those of handlers.
- * The defaults are those of the profile `course`. For the profile `lan`, see the end of
- * docs/reference/commands.md#hearsay-peer.
+ * The defaults below are those of the profile `course`. The end of
+ * docs/reference/commands.md#hearsay-peer lists those that the default profile `lan` replaces.
  */
 export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
 
@@ -203,7 +212,10 @@ export interface ConnectedPeerEvents extends api.MemberEvents {
 
 /** The events that both a peer and a seed emit. */
 export interface NodeEvents {
-  /** A problem that does not stop the node, with its fix. The text may change, the code not. */
+  /**
+   * A problem that does not stop the node, with its fix. The text may change, the code not. Without
+   * a listener and a `logger`, a failure or a loss goes to `process.emitWarning`.
+   */
   warning: [text: string, details: WarningDetails];
   /** The last event. */
   close: [];
@@ -331,7 +343,10 @@ export interface Peer
   readonly textBytesMax: number;
   /** Messages that were dropped because a loop or a handler did not read them in time. */
   readonly droppedMessages: number;
-  /** Where Redis clients connect, like `redis://127.0.0.1:6379`. It never has the password. */
+  /**
+   * Where Redis clients connect, like `redis://127.0.0.1:6379`. In a closed network it has the
+   * password that the peer has made, so do not log it. It never has that of `redisPasswordFile`.
+   */
   readonly redisUrl: string | undefined;
   /**
    * Subscribes to a topic, or with `{ pattern: 'user:*' }` to all that match. Subscribing again
@@ -363,7 +378,10 @@ export interface Peer
    * no other source then gets a gap.
    */
   validate(topic: string, validator: api.Validator | undefined): void;
-  /** Sets the one function that answers queries. Undefined removes it, and a second one warns. */
+  /**
+   * Sets the one function that answers queries. Undefined removes it, and a second one warns.
+   * Throws a `ConfigError` if other machines can reach a peer without a secret, `ca` or `open`.
+   */
   respond(responder: api.Responder | undefined): void;
   /**
    * The alive and suspect members as this peer knows them now, itself first. It sends nothing.
@@ -380,17 +398,18 @@ export interface Peer
   /**
    * The live member that is responsible for a key, or undefined if none qualifies. This is not a
    * lock: without a `quorum`, each side of a partition has an owner. A peer that has just started
-   * names no owner while it lacks the members' tags. A member that joins or leaves moves only its
-   * own share of the keys.
+   * names no owner while it lacks the members' tags, and not itself while it lacks the maps. A
+   * member that joins or leaves moves only its own share of the keys.
    */
-  owner(key: string, options?: api.OwnerOptions): api.MemberInfo | undefined;
+  owner(key: string, options: api.OwnerOptions): api.MemberInfo | undefined;
   /** Calls the listener with the first owner and each new one. The returned function ends that. */
-  watchOwner(key: string, listener: OwnerListener, options?: api.OwnerOptions): () => void;
+  watchOwner(key: string, listener: OwnerListener, options: api.OwnerOptions): () => void;
   /** The peers that this one is connected to. */
   neighbors(): api.Neighbor[];
   /**
    * Resolves when the peer has joined and knows enough members. A peer has joined if it has a
    * neighbor, or if it is the first member, because its `connect` or its seeds name no other peer.
+   * A name that does not exist counts as another peer, unless `connect` lists this one too.
    * It must also have the shared maps, and a clock that the other members accept.
    * Rejects with a `TimeoutError` that gives the reason, with an `AbortError`, or with `CLOSED`.
    */

@@ -14,7 +14,7 @@ export type WarningCode = ProgramWarningCode | SetupWarningCode | LogWarningCode
 /**
  * - `HANDLER_FAILED`, `RESPONDER_FAILED`, `VALIDATOR_FAILED`: a function of the program has thrown.
  * - `RESPONDER_REPLACED`, `VALIDATOR_REPLACED`: a second function has replaced the first.
- * - `OPEN_RESPONDER`: strangers can query the responder.
+ * - `OPEN_RESPONDER`: no peer warns with this code, because `respond` throws instead.
  * - `PUBLISHED_ALONE`: a message was published without a neighbor.
  * - `GAP`: messages are lost, and the program does not listen for `gap`.
  * - `HANDLERS_BEHIND`: a handler is removed before it has finished its messages, or the peer closes

@@ -20,6 +20,8 @@ export interface Warning {
   readonly isCause?: boolean;
   /** Whether the program hears it although the node is closing. */
   readonly isAboutClosing?: boolean;
+  /** Whether it can be part of a normal start or stop, and so reports no failure and no loss. */
+  readonly isHarmless?: boolean;
 }
 
 /** @param hint what to say about seeds that do not answer. */
@@ -65,7 +67,8 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `this machine no longer has the IP ${record.ip}: ${record.remedy}` };
     case 'majority-lacking': {
       const { registered, needed } = record;
-      return { text: `too few seeds answer (${registered}, needed: ${needed}): ${hint()}` };
+      const text = `too few seeds answer (${registered}, needed: ${needed}): ${hint()}`;
+      return { text, isHarmless: true };
     }
     case 'unreachable': {
       const others = record.seeds.length > 0 ? 'no seed can' : 'other members cannot';
@@ -86,8 +89,13 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       const text = `messages from ${from} are refused and may be lost (${reason})${fix}`;
       return { text, subject: record.event };
     }
-    case 'handover-failed':
-      return { text: `${lossText(record)}: ${record.remedy}`, isAboutClosing: true };
+    case 'handover-failed': {
+      const isHarmless = record.note !== undefined;
+      const text = isHarmless
+        ? `this peer is the last member, so the network ends with ${amountText(record)} in memory`
+        : lossText(record);
+      return { text: `${text}: ${record.remedy}`, isAboutClosing: true, isHarmless };
+    }
     case 'handover-doubtful': {
       const problem = `this peer reaches no other member, so ${amountText(record)} may be lost`;
       return { text: `${problem}: check that the others run`, isAboutClosing: true };
@@ -95,7 +103,7 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
     case 'old-version': {
       const problem = 'a classic program is in the network, so this peer publishes at most';
       const limit = `${record.perSecond} texts without a topic a second`;
-      return { text: `${problem} ${limit}: ${record.remedy}` };
+      return { text: `${problem} ${limit}: ${record.remedy}`, isHarmless: true };
     }
     case 'maps-full': {
       const loss = `the newest entries of ${record.author} are lost (${record.evicted})`;

@@ -12,12 +12,12 @@ import {
 import { createNetwork } from '../src/testing/index.js';
 import { modes, numbers, pair, real, textsOf, type World } from './nodes.js';
 
-/** A mesh with a peer for each of the options. */
+/** A mesh of the profile `course`, with a peer for each of the options. */
 async function mesh<const T extends PeerOptions[]>(world: World, ...all: T) {
   const peers: Peer[] = [];
   for (const options of all) {
     const connect = peers.map(({ address }) => address);
-    peers.push(await world.createPeer({ overlay: 'mesh', connect, ...options }));
+    peers.push(await world.createPeer({ profile: 'course', overlay: 'mesh', connect, ...options }));
   }
   return peers as { [K in keyof T]: Peer };
 }

@@ -55,7 +55,7 @@ test('a connected program has the calls and events of an embedded peer', async (
   expect(await updated).toMatchObject([{ name: 'b', tags: { role: 'db' } }]);
   const { answers } = await client.ask('load', { tags: { role: 'db' }, timeout: '20s' });
   expect(answers).toMatchObject([{ name: 'b', text: 'LOAD' }]);
-  await other.publish(Uint8Array.of(0, 255), { topic: 't' });
+  await other.publish(Uint8Array.of(0, 255), { topic: 't', receipts: true });
   expect(await client.publish('hello')).toEqual({ sentTo: 1 });
   await real.runUntil(() => texts.includes('hello') && messages.length === 2);
   expect(messages).toMatchObject([{ topic: 't', data: Buffer.of(0, 255) }, { text: 'hello' }]);

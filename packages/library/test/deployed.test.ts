@@ -10,7 +10,7 @@ import { createNetwork } from '../src/testing/index.js';
 import { warningOf } from '../src/warnings.js';
 import { portOf, real, warningsOf } from './nodes.js';
 
-/** Without a host, the first peer of this profile listens on the machine's network. */
+/** Without a host, the first peer of a closed network listens on the machine's network. */
 const local = { profile: 'lan', host: '127.0.0.1' } as const;
 const newSecret = () => randomBytes(32).toString('hex');
 
@@ -84,19 +84,6 @@ test('forget also works through the control socket', async () => {
   const peer = await real.createPeer({ ...local, transport: 'tls', control: 'on' });
   await using client = await connectPeer({ peer: portOf(peer) });
   expect(await client.forget('127.0.0.1:9')).toEqual({ address: '127.0.0.1:9', wasKnown: false });
-});
-
-test.each([
-  [{ host: '10.0.0.7' }, 1],
-  [{ host: '10.0.0.7', secret: newSecret() }, 0],
-  [{}, 0],
-])('a responder warns only if strangers can reach it (case %#)', async (options, count) => {
-  const network = createNetwork();
-  const peer = await network.createPeer({ overlay: 'mesh', ...options });
-  const warnings = warningsOf(peer);
-  peer.respond(() => 'answer');
-  await network.run('1s');
-  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/^anyone who can .*`secret`$/)));
 });
 
 test.each<[LogRecord, string]>([

@@ -43,6 +43,8 @@ describe('close', () => {
     await write();
     network.after('30s', () => network.heal());
     expect(await author.close()).toBeUndefined();
+    // The reader's program gets the messages once the reader knows that it has the maps.
+    await network.run('100ms');
     expect([texts, reader.map('m').get('key')]).toEqual([['a', 'b'], 1]);
   });
 

@@ -28,8 +28,9 @@ export const modes: [string, PeerOptions][] = [
   ['udp', { transport: 'udp' }],
 ];
 
-/** Two peers. The sender has joined last. */
-export async function pair(world: World, options: PeerOptions = {}, receiverPort?: number) {
+/** Two peers, by default with the profile `course`. The sender has joined last. */
+export async function pair(world: World, given: PeerOptions = {}, receiverPort?: number) {
+  const options: PeerOptions = { profile: 'course', ...given };
   const { transport, overlay, noSeeds } = options;
   const hasSeed = transport !== 'udp' && overlay === undefined && noSeeds === undefined;
   const seed = hasSeed ? await world.createSeed({ port: 0, transport }) : undefined;

@@ -26,7 +26,7 @@ test.each([
   [{ history: 'yes' }, 'Use true or false.'],
   [{ connect: [6001, 'here'] }, "connect[1]: 'here' is not valid"],
   [{ seeds: '127.0.0.1:5001' }, 'Use a list of addresses'],
-  [{ seeds: [] }, 'this peer has no seeds'],
+  [{ profile: 'course', seeds: [] }, 'this peer has no seeds'],
   [{ seeds: ['127.0.0.1:5001'], config: 'x' }, 'exclude each other'],
   [{ seeds: ['127.0.0.1:5001'], overlay: 'mesh' }, 'uses no seeds'],
   [{ overlay: 'mesh', transport: 'udp' }, "`overlay: 'mesh'` and `transport: 'udp'` exclude"],

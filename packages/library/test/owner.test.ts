@@ -33,8 +33,10 @@ test.each(modes)(
   'two new peers agree on all owners at their first call, with %s',
   async (_, options) => {
     const { sender, receiver } = await pair(createNetwork(), options);
-    expect(ownersAt(sender, {})).toEqual(ownersAt(receiver, {}));
-    expect(new Set(ownersAt(sender, {}))).toEqual(new Set([sender.address, receiver.address]));
+    expect(ownersAt(sender, { tags: {} })).toEqual(ownersAt(receiver, { tags: {} }));
+    expect(new Set(ownersAt(sender, { tags: {} }))).toEqual(
+      new Set([sender.address, receiver.address]),
+    );
   },
 );
 
@@ -108,19 +110,19 @@ test('both sides of a partition have an owner, but with a quorum only the majori
 
 test('a closed peer knows no owner, and wrong arguments are errors', async () => {
   const { web } = await clusterWith(0);
-  expect(() => web.owner(7 as never)).toThrow(ConfigError);
-  expect(() => web.owner('job', { quorum: 0 })).toThrow('quorum');
+  expect(() => web.owner(7 as never, { tags })).toThrow(ConfigError);
+  expect(() => web.owner('job', { tags, quorum: 0 })).toThrow('quorum');
   expect(() => web.owner('job', { tag: tags } as never)).toThrow('tags');
-  expect(() => web.watchOwner('job', { tags } as never)).toThrow('Use a function');
+  expect(() => web.watchOwner('job', { tags } as never, { tags })).toThrow('Use a function');
   await web.close();
-  expect(web.owner('job')).toBeUndefined();
+  expect(web.owner('job', { tags: {} })).toBeUndefined();
 });
 
 test('a listener is not called after its watch has ended', async () => {
   const { network, web } = await clusterWith(0);
   const calls: string[] = [];
-  web.watchOwner('job', () => calls.push('ended'))();
-  web.watchOwner('job', () => calls.push('lasting'));
+  web.watchOwner('job', () => calls.push('ended'), { tags: {} })();
+  web.watchOwner('job', () => calls.push('lasting'), { tags: {} });
   await network.run('1s');
   expect(calls).toEqual(['lasting']);
 });

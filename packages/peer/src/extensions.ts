@@ -153,8 +153,10 @@ export class Extensions {
       recordRefusedBy(this.context, refuser, message.reason, from);
     } else if (message.kind === 'register') {
       this.neighborLists.answer(connection, formatAddress(message.peer));
+    } else if (message.kind === 'extensions') {
+      this.parts.neighbors.dialer.formerMembers.announced(connection, message.names);
     } else {
-      return message.kind === 'extensions';
+      return false;
     }
     return true;
   }
@@ -165,6 +167,7 @@ export class Extensions {
       this.parts.neighbors.remove(neighbor, `refused: ${message.reason}`);
       if (message.reason === 'leaving') this.parts.discovery.peerLeft?.(neighbor.id);
     } else if (message.kind === 'extensions') {
+      this.parts.neighbors.dialer.formerMembers.offered(neighbor.id, message.names);
       for (const one of [...this.offered, this.service]) {
         // An extension can remove the neighbor.
         const isNeighbor = this.parts.neighbors.get(neighbor.id) === neighbor;

@@ -106,6 +106,8 @@ export abstract class WiredPeer extends BaseNode {
     const events: DiscoveryEvents = {
       knownPeersChanged: () => this.knownPeersChanged(),
       neighborIds: () => this.neighbors.ids(),
+      mayBeStranger: (id) =>
+        !this.neighbors.has(id) && this.neighbors.dialer.formerMembers.soughtAt(id) !== undefined,
       verifyAddress: (id) => this.verifier.verify(id),
       foundAfterPartition: (peers) => this.neighbors.dialer.foundAfterPartition(peers),
       ended: (id, stayedMs) => this.neighbors.dialer.retryRarely(id, stayedMs),

@@ -14,7 +14,7 @@ export interface DataFormat<Data> {
   readonly bytesMax: number;
   /** Matches the names of the files for all ports. */
   readonly namePattern: RegExp;
-  /** Whether users may edit the file, so that a wrong checksum must not stop the start. */
+  /** Whether users may edit the file, so that a wrong checksum or no content stops no start. */
   readonly isEditable: boolean;
   parse(text: Buffer): Result<ParsedJournal<Data>, LineProblem>;
   /** The lines with which the file is written anew. */
@@ -55,6 +55,7 @@ export function loadContent<Data>(path: string, format: DataFormat<Data>) {
     damage = `${path}: the file is damaged, because its end is cut off, and ${effect}`;
   } else if (stats !== undefined && saved === undefined && isBlank(text)) {
     damage = `${path}: the file is empty, so ${format.effects.empty}`;
+    if (!format.isEditable) throw new StartError('INVALID_FILE', damage);
   } else if (tornLine !== undefined && (saved === undefined || holeLine !== undefined)) {
     damage = `${torn}; if neither has happened, the file is damaged`;
   }

@@ -88,10 +88,17 @@ function dataOfFormerPort<Data>(
   const isIn = (data: Data, other?: Data) => other !== undefined && format.includes(data, other);
   const lacking = unused.filter(({ data }) => !isIn(own.data, data));
   const best = lacking.find(({ data }) => data && lacking.every((one) => isIn(data, one.data)));
-  if (best !== undefined && !best.isDamaged && own.stats === undefined && !isShared) {
+  const isSuccessor = own.stats === undefined && !isShared;
+  if (best !== undefined && !best.isDamaged && isSuccessor) {
     const advice = 'if the port has changed, delete the former file once the new one exists';
     warn(`${own.path} is new, and begins with the data of ${best.name}: ${advice}`);
     return best.data;
+  }
+  const unusable = lacking.find(({ data, isDamaged }) => data === undefined || isDamaged);
+  if (unusable !== undefined && isSuccessor && !format.isEditable) {
+    const fix = `rename it to ${basename(own.path)} to see why, or move it away to do without`;
+    const line = `${unusable.path}: the file of a former port is damaged or unreadable: ${fix}`;
+    throw new StartError('INVALID_FILE', line);
   }
   for (const { name } of lacking) {
     const advice = 'if this node wrote that file at another port, stop it and rename the file';

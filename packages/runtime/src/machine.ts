@@ -40,7 +40,9 @@ export interface Machine {
   readonly utcOffsetMsAt: (wallMs: number) => number;
   /** Runs the commands of handlers. Only the `peer` command has them. */
   readonly shell?: Shell;
-  /** A simulated machine opens no port for Redis clients. */
+  /** Whether a handler in a closed network has started this process. */
+  readonly isStartedByClosedPeer?: boolean;
+  /** A simulated machine opens no port, neither for Redis clients nor for strangers. */
   readonly hasSockets?: boolean;
   /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
@@ -63,6 +65,7 @@ export function realMachine(
     resolveOptions,
     limitsFor: (role) => ({ ...limitsOrWarn(role, warn), ...memoryLimits() }),
     makeCredentials,
+    isStartedByClosedPeer: Boolean(process.env.HEARSAY_PEER_CLOSED_BY),
     hasSockets: true,
     ownIps,
     canBind,

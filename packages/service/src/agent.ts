@@ -25,7 +25,7 @@ import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profi
 import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
 import type { ServiceContext } from './context.js';
-import type { Follower, Sink, Subscription } from './delivery/sink.js';
+import { type Follower, isAutomaticGossip, type Sink, type Subscription } from './delivery/sink.js';
 import { SubscriberCounts } from './delivery/subscriber-counts.js';
 import type { SubscriptionTable } from './delivery/subscription-table.js';
 import type { HandoverDone } from './handover/handover.js';
@@ -57,7 +57,7 @@ export class Agent {
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
-    this.owners = new Owners(service.members);
+    this.owners = new Owners(service.members, this.context.life);
     const { table, topicLists, members, links } = service;
     this.table = table;
     this.subscribers = new SubscriberCounts(table, topicLists, members.list, links);
@@ -231,10 +231,9 @@ export class Agent {
     const follower: Follower = {
       follows: 'program',
       echo: true,
-      receive: ({ topic, messages }) => {
-        // The assignment's automatic messages have no content.
-        for (const message of messages)
-          if (topic || message.data || message.text) listener({ event: 'message', message });
+      receive: (run) => {
+        if (isAutomaticGossip(run)) return;
+        for (const message of run.messages) listener({ event: 'message', message });
       },
       gap: (gap) => listener({ event: 'gap', gap }),
       ...given,
@@ -345,6 +344,11 @@ export class Agent {
   ): void {
     const message = this.service.publisher.check(given, options, done);
     if (message !== undefined) this.service.queue.add(message);
+  }
+
+  /** The end of this turn sends the messages that would wait for further ones. */
+  hurry(): void {
+    if (!this.context.isStopped) this.service.streams.hurry();
   }
 
   /** What the longest header and the signature leave of a plain message. */

@@ -38,6 +38,8 @@ export class ServiceContext {
    * `ClosingMembers` changes the set. Invariant: an entry is about the neighbor's last connection.
    */
   readonly closing = new WeakSet<Neighbor>();
+  /** These neighbors have yet to say that they have the maps. Only `CatchUp` changes the set. */
+  readonly starting = new WeakSet<Neighbor>();
   /** The neighbors that offer the extension `agent`. */
   readonly partners = new Set<Neighbor>();
   /** These get the events about members and queries. */

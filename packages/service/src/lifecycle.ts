@@ -15,7 +15,9 @@
  * 3. The peer hands over, in the phase `closing`.
  * 4. It leaves.
  *
- * Whether the peer also has the maps of its network follows in maps/readiness.ts.
+ * In any phase, the program gets no messages, requests or keys while the peer lacks the maps of an
+ * older network that it has met. It would compute with empty maps, and overwrite the true values.
+ * maps/catch-up.ts decides that.
  */
 
 import type { Neighbor, ServiceHost } from '@hearsay/common/node/service';
@@ -75,6 +77,10 @@ export class Lifecycle {
   readonly work = new Set<Work>();
   /** Whether the peer accepts requests, queries and messages for its program. */
   takesWork = true;
+  /** While this is set, accepted work waits. Only `setLacksMaps` changes it. */
+  lacksMaps = false;
+  /** These are called after each change of `lacksMaps` or `takesWork`. */
+  readonly workListeners = new Set<() => void>();
 
   constructor(
     private readonly host: ServiceHost,
@@ -151,11 +157,18 @@ export class Lifecycle {
     this.quietMs = this.nowMs + this.limits.memberSettleMs;
   }
 
+  setLacksMaps(lacksMaps: boolean): void {
+    if (lacksMaps === this.lacksMaps) return;
+    this.lacksMaps = lacksMaps;
+    for (const listener of this.workListeners) listener();
+  }
+
   /** Runs the first three steps of closing. A further call can shorten the wait. */
   close(timeoutMs: number, steps: ClosingSteps): void {
     const endMs = this.nowMs + timeoutMs;
     const workEndMs = endMs - Math.min(handoverReserve.share * timeoutMs, handoverReserve.msMax);
     this.takesWork = false;
+    for (const listener of this.workListeners) listener();
     const isFinished = () => !this.work.values().some((one) => one.isRunning());
     const handOver = (leftMs: number) => {
       for (const one of this.work) one.end?.();

@@ -191,7 +191,7 @@ export class MessagingService implements Service {
   }
 
   private membersActivated(): void {
-    this.links.activate([agentExtension]);
+    this.links.activate(this.agentNames);
     for (const neighbor of this.context.neighbors.list()) this.classic.look(neighbor);
     this.catchUp.changed();
   }
@@ -306,8 +306,11 @@ export class MessagingService implements Service {
     this.removePartner(neighbor);
     this.handover.closingMembers.connected(neighbor);
     const streams = this.links.offerTo(neighbor);
-    const agent = this.members.list.isActive ? agentExtension : undefined;
-    return [streams, agent].filter((name) => name !== undefined);
+    return [...(streams ? [streams] : []), ...(this.members.list.isActive ? this.agentNames : [])];
+  }
+
+  private get agentNames(): string[] {
+    return [agentExtension, ...this.context.neighbors.ownMarks()];
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
@@ -383,6 +386,7 @@ export class MessagingService implements Service {
       case 'staying':
         return void this.handover.closingMembers.receive(link, message);
       case 'map':
+        if (message.level !== undefined) this.catchUp.recordLevel(link, message.level);
         return this.useMaps().replication.receive(link, message, body)
           ? undefined
           : 'malformed map message';

@@ -53,7 +53,7 @@ const rules: Partial<Record<EventName, Rule>> = {
 };
 
 const routineReasons: readonly string[] = [
-  ...(['full', 'duplicate', 'self', 'leaving', 'surplus'] satisfies ConnectRefusal[]),
+  ...(['full', 'duplicate', 'self', 'leaving', 'surplus', 'stranger'] satisfies ConnectRefusal[]),
   ...(['hung-up', 'handshake-timed-out'] satisfies HandshakeFailure[]),
 ];
 

@@ -428,8 +428,14 @@ export const RECORDS = {
   'handover-waiting': warning({ messages: 'number', entries: 'number' }),
   /**
    * The peer closed before a remaining member had acknowledged this many messages and map entries.
+   * With a `note`, it was the last member, as at the normal end of a network.
    */
-  'handover-failed': warning({ messages: 'number', entries: 'number', remedy: 'text' }),
+  'handover-failed': warning({
+    messages: 'number',
+    entries: 'number',
+    remedy: 'text',
+    note: 'text?',
+  }),
   /**
    * The peer closed while it reached no remaining member. This many messages and map entries are
    * lost if the members that acknowledged them have crashed.

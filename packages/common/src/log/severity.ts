@@ -26,8 +26,11 @@ export function noteFor(record: LogRecord): string | undefined {
         return `the connection to ${record.neighbor} is not needed any more`;
       return undefined;
     case 'neighbor-refused':
+      if (record.reason === 'stranger') return `${record.neighbor} belongs to another cluster`;
       if (record.reason !== 'leaving') return undefined;
       return `${record.by === 'us' ? 'this peer' : record.neighbor} is leaving the network`;
+    case 'handover-failed':
+      return record.note;
     case 'dead-reported':
       if (!isOwnReport(record.message)) return undefined;
       // Any node can send such a report, so a seed only knows what it says.

@@ -24,6 +24,7 @@ import {
   FrameDecoder,
   type FrameEvent,
   isFromClosedNetwork,
+  isHttp,
   isTls,
 } from '../protocol/framing.js';
 import { type CloseReason, type DialFailure, type KeyRefusal, publicReason } from '../reasons.js';
@@ -412,9 +413,20 @@ export class Connections {
     this.closeAndNotify(connection, 'uses TLS');
   }
 
+  private refuseHttp(connection: Connection, line: string): void {
+    this.log.recordDropped(
+      'an HTTP request: only the port of --http takes those',
+      line,
+      connection.from,
+    );
+    this.closeAndNotify(connection, 'closed');
+  }
+
   private deliver(connection: Connection, event: FrameEvent | undefined): void {
     if (event === undefined || connection.isClosed) return;
     if (event.kind === 'message') {
+      const isFromClient = connection.direction === 'in' && connection.evictionClass !== 'retained';
+      if (isFromClient && isHttp(event.text)) return this.refuseHttp(connection, event.text);
       this.observer?.('received', connection, event.text);
       connection.handler.messageReceived(connection, event.text);
       return;

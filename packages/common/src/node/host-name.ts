@@ -21,6 +21,10 @@ export function addressesOf(contact: Contact): readonly Address[] {
   return 'ip' in contact ? [contact] : contact.ips.map((ip) => ({ ip, port: contact.port }));
 }
 
+export function formatContact(contact: Contact): string {
+  return 'ip' in contact ? formatAddress(contact) : `${contact.host}:${contact.port}`;
+}
+
 /**
  * Returns the IPs of one family, sorted, because a name server answers in any order.
  * @param ownIp decides the family. Without it, IPv4 is preferred.
@@ -41,7 +45,7 @@ export class HostName {
   /** @param ownIp as for {@link usableIps}. */
   constructor(
     private readonly context: NodeContext,
-    private readonly named: NamedAddress,
+    readonly named: NamedAddress,
     private readonly ownIp?: string,
   ) {
     this.addresses = addressesOf(named);

@@ -105,6 +105,13 @@ export interface Neighbor {
   forwardByConnection(line: string): boolean;
 }
 
+/** What tells a member from another process that later runs at its address. */
+export interface MemberIdentity {
+  readonly run?: number | undefined;
+  readonly name?: string | undefined;
+  readonly dataFile?: string | undefined;
+}
+
 export interface Neighborhood {
   get(id: NodeId): Neighbor | undefined;
   list(): IteratorObject<Neighbor>;
@@ -114,6 +121,8 @@ export interface Neighborhood {
   isJoining(): boolean;
   /** Why a peer without neighbors cannot take itself for the first member, if it cannot. */
   whyNotFirst(): string | undefined;
+  /** A name among the contacts that has no address, unless the contacts have named this peer. */
+  missingName(): string | undefined;
   /** Whether no process listens at any contact, nor at any seed that has failed. */
   areAllDown(): boolean;
   /** The peers that the options name, or else the seeds. */
@@ -126,6 +135,10 @@ export interface Neighborhood {
   refreshLists(): void;
   /** These members are alive but no neighbors, so a mesh dials them. */
   introduce(ids: readonly NodeId[]): void;
+  /** The names to offer along with `agent`, by which the others recognize this member later. */
+  ownMarks(): string[];
+  /** From now on, the peer connects to this address only if it finds the same member there. */
+  memberEnded(id: NodeId, identity: MemberIdentity): void;
   /** Sends a liveness request if the link rests. */
   check(neighbor: Neighbor): void;
   /** Sends an extra liveness request over its connection. A missing reply is no strike. */

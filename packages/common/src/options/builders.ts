@@ -33,6 +33,11 @@ export interface OptionDetails {
   readonly short?: `-${string}`;
   /** If a user types a value without its flag, this flag is never suggested for it. */
   readonly isNeverGuessed?: boolean;
+  /**
+   * The option protects the node. So an empty variable, or `undefined` in the library, is an error
+   * instead of the default: both usually come from a variable that was meant to be set.
+   */
+  readonly isForSecurity?: boolean;
 }
 
 export interface Option<T = unknown, Flag extends string = string, Kind = OptionKind>

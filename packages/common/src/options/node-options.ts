@@ -16,18 +16,22 @@ export const keyOptions = {
   key: file('--key FILE', unset('a temporary one'), {
     heading: 'Encryption (--transport tls):',
     help: 'private key of this node (create it with: peer keygen)',
+    isForSecurity: true,
   }),
   cert: file('--cert FILE', unset('a temporary one'), {
     help: 'certificate of that key, unless the --key file holds it',
+    isForSecurity: true,
   }),
   secretFile: file('--secret-file FILE', unset('HEARSAY_SECRET, or none'), {
     heading: 'Closed network:',
     help: 'admit only nodes that have a secret of this file (create one with: hearsay secret)',
     isNeverGuessed: true,
+    isForSecurity: true,
   }),
   ca: file('--ca FILE', unset('none'), {
     help: 'admit only nodes whose --cert was issued by a certificate authority in this file',
     isNeverGuessed: true,
+    isForSecurity: true,
   }),
 };
 

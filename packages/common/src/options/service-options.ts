@@ -80,8 +80,11 @@ export const serviceOptions = {
     isNeverGuessed: true,
   }),
   redisPasswordFile: file('--redis-password-file FILE', unset('none'), {
-    help: 'file with the password for Redis clients, which any host but loopback needs',
+    help:
+      'file with the password for Redis clients, which a closed network and any host but ' +
+      'loopback need',
     isNeverGuessed: true,
+    isForSecurity: true,
   }),
 };
 
@@ -95,11 +98,10 @@ export interface ServiceBehavior {
   readonly waitsOutCongestion: boolean;
   /** A large message waits for its receipts unless the caller says otherwise. */
   readonly awaitsLargeReceipts: boolean;
-  /**
-   * The library lets the event loop turn after each message that it publishes or delivers. A
-   * program may then exit as soon as `publish` has resolved.
-   */
+  /** The library lets the event loop turn after each message that it publishes or delivers. */
   readonly yieldsAfterEachMessage: boolean;
+  /** A program without subscriptions gets the assignment's automatic messages, which are empty. */
+  readonly showsAutomaticGossip: boolean;
 }
 
 /** The fields below are options of the peer itself, whose table explains them. */
@@ -108,6 +110,7 @@ export interface ServiceSettings
     ClosingValues,
     ServiceBehavior {
   readonly port: number;
+  readonly open: boolean;
   readonly transport: 'tcp' | 'tls' | 'udp';
   readonly overlay: 'ranked' | 'mesh';
   readonly diffusionMs: number | undefined;

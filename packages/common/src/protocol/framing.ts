@@ -70,6 +70,16 @@ export function writeBinaryHead(target: Buffer, at: number, text: string, length
   return at + binaryHeadBytes + target.write(text, at + binaryHeadBytes);
 }
 
+const httpPattern = /^(?:post\b|host:|[a-z]+ \S+ HTTP\/\d)/i;
+
+/**
+ * Whether a line belongs to the head of an HTTP request. A port that reads lines must hang up then,
+ * because any web page can make a browser send it a request whose body has valid lines.
+ */
+export function isHttp(line: string): boolean {
+  return httpPattern.test(line);
+}
+
 /**
  * Whether a stream begins with a TLS handshake (22) or alert (21) record. The major version is 3
  * from SSL 3 to TLS 1.3 (RFC 8446, 5.1).

@@ -1,6 +1,17 @@
 /** Finds the nodes that the options of a peer name, and the address on which the peer listens. */
-import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
-import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
+import {
+  type Address,
+  formatAddress,
+  formatIp,
+  isLoopbackIp,
+  sameAddress,
+} from '@hearsay/common/address';
+import {
+  addressesOf,
+  type Contact,
+  formatContact,
+  usableIps,
+} from '@hearsay/common/node/host-name';
 import { loopbackWarning, type ResolveOptions, retryLookups } from '@hearsay/runtime/host-names';
 import type { Machine } from '@hearsay/runtime/machine';
 import {
@@ -10,8 +21,9 @@ import {
   type SeedSource,
 } from '@hearsay/runtime/node-config';
 import { StartError } from '@hearsay/runtime/start-error';
+import { exposureProblem, mustStayLocal } from '../settings/access.js';
 import { type PeerValues, usesSeeds } from '../settings/options.js';
-import { chooseIp } from './listening-ip.js';
+import { chooseIp, type IpChoice } from './listening-ip.js';
 
 /** The nodes that the options name. */
 interface Contacts {
@@ -19,6 +31,8 @@ interface Contacts {
   readonly seeds: readonly Contact[] | undefined;
   readonly neighbors: readonly Address[];
   readonly connect: readonly Contact[];
+  /** Whether `connect` had this peer's own address, which is left out above. */
+  readonly listsItself: boolean;
 }
 
 /** Throws a {@link StartError}. */
@@ -33,7 +47,13 @@ export async function locatePeer(
     const connect = await resolveContacts(values.connect, ownIp, options);
     const config = usesSeeds(values) ? await readSeeds(values, options) : undefined;
     const all = [...(config?.contacts ?? []), ...neighbors, ...connect];
-    return { connect, config, choice: await chooseIp(values, all, machine) };
+    // No stranger can reach a simulated peer.
+    if (!machine.hasSockets || !mustStayLocal(values))
+      return { connect, config, choice: await chooseIp(values, all, machine) };
+    const remote = remoteAddressIn(values, all, machine);
+    if (remote !== undefined)
+      throw new StartError('INVALID_OPTION', exposureProblem(values, remote));
+    return { connect, config, choice: { ip: host } as IpChoice };
   };
   const { connect, config, choice } = await retryLookups(
     attempt,
@@ -48,7 +68,9 @@ export async function locatePeer(
   const seeds = config?.contacts.map((one) =>
     'ip' in one ? one : { ...one, ips: one.ips.slice(0, 1) },
   );
-  const contacts = { seeds, neighbors, connect: others };
+  const isOwn = (one: Address) => [listen, advertise].some((own) => isSame(own, one));
+  const listsItself = connect.flatMap(addressesOf).some(isOwn);
+  const contacts = { seeds, neighbors, connect: others, listsItself };
   const warnings = [
     ...(config?.warnings ?? []),
     choice.doubt,
@@ -57,6 +79,24 @@ export async function locatePeer(
   for (const line of warnings) if (line !== undefined) machine.warn(line);
   refuseOwnAddress(values, contacts, listen);
   return { listen, contacts };
+}
+
+/**
+ * An address in the options that leads to other machines. A name without an IP counts as one,
+ * unless the user has put the peer on loopback, from where it can dial no other machine.
+ */
+function remoteAddressIn(
+  { host, advertise }: PeerValues,
+  contacts: readonly Contact[],
+  { ipToward }: Machine,
+): string | undefined {
+  if (!isLoopbackIp(host)) return formatIp(host);
+  const isRemote = (one: Contact) =>
+    'ip' in one || one.ips.length > 0
+      ? addressesOf(one).some(({ ip }) => !isLoopbackIp(ip))
+      : ipToward !== undefined;
+  const remote = [...(advertise ? [advertise] : []), ...contacts].find(isRemote);
+  return remote && formatContact(remote);
 }
 
 /** All peers can have the same `--connect`. A name keeps only the IPs that this peer can dial. */

@@ -10,7 +10,7 @@ import { behaviorOf } from '../settings/behavior.js';
 import type { PeerValues } from '../settings/options.js';
 
 /** `doubt` is a warning, or the error if there is no IP. */
-type Choice = ({ ip: string; doubt?: string } | { ip: undefined; doubt: string }) & {
+export type IpChoice = ({ ip: string; doubt?: string } | { ip: undefined; doubt: string }) & {
   /** Set if the choice would be better once a name resolves, or once there is a route. */
   awaited?: string | undefined;
 };
@@ -26,7 +26,7 @@ export async function chooseIp(
   { host, port, preset }: PeerValues,
   contacts: readonly Contact[],
   machine: Machine,
-): Promise<Choice> {
+): Promise<IpChoice> {
   if (machine.ipToward === undefined || !isLoopbackIp(host)) return { ip: host };
   const { choosesIp } = behaviorOf({ preset });
   const known = contacts.flatMap((one) =>
@@ -55,13 +55,13 @@ export async function chooseIp(
   if (!choosesIp && !unresolved) return withoutRoute(remote);
   if (prefersIpv6 && unresolved) return { ip: namedIp };
   const choice = await chooseBlindly(host, usableIps(own), machine);
-  // Under `lan` the first member must not wait, because its name appears only when it is ready.
+  // Under `lan` a member must not wait, because it may have to run before its name appears.
   const waits = unresolved && choice.doubt !== undefined && !(choosesIp && choice.ip !== undefined);
   return waits ? { ...choice, awaited: `no IP of ${unresolved.host} is known` } : choice;
 }
 
 /** On loopback the peer could not reach these nodes even after the network has come up. */
-function withoutRoute(targets: readonly Address[]): Choice {
+function withoutRoute(targets: readonly Address[]): IpChoice {
   const ips = [...new Set(targets.map(({ ip }) => ip))];
   const cause = `this machine has no route to ${ips.slice(0, 3).join(', ')}`;
   const remedy = 'connect it to that network, or give its IP with --host';
@@ -97,7 +97,7 @@ function ofFamily(ips: readonly string[], usesIpv6: boolean): string[] {
 }
 
 /** No other node is known yet, so only the machine's interfaces and routes can decide. */
-async function chooseBlindly(host: string, own: string[], machine: Machine): Promise<Choice> {
+async function chooseBlindly(host: string, own: string[], machine: Machine): Promise<IpChoice> {
   const ip = (await firstRoute(farAway, machine)) ?? (own.length === 1 ? own[0] : undefined);
   if (ip !== undefined) return oneOf(own, ip, 'that of the default route');
   if (own.length === 0) {
@@ -110,7 +110,7 @@ async function chooseBlindly(host: string, own: string[], machine: Machine): Pro
   return { ip: undefined, doubt: `${cause}: choose one with --host` };
 }
 
-function oneOf(ips: readonly string[], ip: string, why: string): Choice {
+function oneOf(ips: readonly string[], ip: string, why: string): IpChoice {
   if (ips.every((other) => other === ip)) return { ip };
   const cause = `this machine has several IPs (${[...new Set(ips)].join(', ')})`;
   return { ip, doubt: `${cause}: listening on ${ip}, ${why}; choose another with --host` };

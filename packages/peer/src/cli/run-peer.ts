@@ -29,7 +29,8 @@ export const peerProgram = {
       'join through another peer, and show the pings',
     'peer --share files --no-seeds --port 6001': 'share a folder, for peer search and peer get',
     'peer --tag role=web --on query:load=uptime': 'a tagged member that answers the query "load"',
-    'peer --profile lan --connect web:7000 --port 7000': 'a member of a cluster of services',
+    'peer --profile lan --connect web:7000 --port 7000':
+      'a member of a cluster of services, with its secret in HEARSAY_SECRET',
     'peer --profile lan --redis 6379': 'a member through which Redis clients publish and subscribe',
     'peer keygen': 'create a key for --transport tls',
   },

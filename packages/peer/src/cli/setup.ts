@@ -1,7 +1,5 @@
 /** Sets up a peer with the service, for the command and the library. */
 
-import { isLoopbackIp } from '@hearsay/common/address';
-import { closedBy } from '@hearsay/common/options/node-options';
 import {
   mergeTags,
   mergeTopics,
@@ -19,6 +17,7 @@ import { openRedisPort, type RedisPort, redisPasswordOf } from '@hearsay/service
 import { Handlers } from '@hearsay/service/handlers/handlers';
 import { weightOf } from '@hearsay/service/topic-lists/patterns';
 import type { PeerOptions } from '../peer-options.js';
+import { handlerProblem } from '../settings/access.js';
 import type { PeerValues } from '../settings/options.js';
 import { ServicePeer } from '../with-service/service-peer.js';
 import { type Place, setUpBasicPeer } from './basic-setup.js';
@@ -29,6 +28,8 @@ export async function setUpPeer(
   machine: Machine,
   place?: Place,
 ): Promise<NodeSetup<ServicePeer>> {
+  const problem = machine.isStartedByClosedPeer ? handlerProblem(values) : undefined;
+  if (problem !== undefined) throw new StartError('INVALID_OPTION', problem);
   const profile = profileOf(values, machine);
   const redis = machine.hasSockets ? values.redis : undefined;
   const redisPassword = redisPasswordOf(values, machine);
@@ -45,13 +46,6 @@ export async function setUpPeer(
     return peer;
   };
   const setup = await setUpBasicPeer(values, machine, createPeer, place);
-  const exposed = setup.listen.find(({ ip }) => !isLoopbackIp(ip));
-  if (values.on.length > 0 && exposed !== undefined && closedBy(values) === undefined) {
-    machine.warn(
-      `anyone who can reach ${exposed.ip} can run the handlers of this peer: ` +
-        'close the network with --secret-file',
-    );
-  }
   const open = async () => {
     mapStore = await openMapStore(values, warningAbout('DATA_FILE', machine));
     // This comes last, so that no client connects before the peer exists.

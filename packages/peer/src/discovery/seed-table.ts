@@ -47,6 +47,10 @@ export abstract class SeedTable {
     return !this.canRefresh && this.registrations.some(({ readsPlainLines }) => readsPlainLines);
   }
 
+  get seeds(): readonly NodeId[] {
+    return this.registrations.map(({ seed }) => seed);
+  }
+
   get registeredSeeds(): readonly NodeId[] {
     return this.inState('registered').map(({ seed }) => seed);
   }

@@ -9,6 +9,7 @@
  *   those that this peer picks. A peer that was listed once counts as listed from then on, because
  *   a restarted seed has a short list at first.
  * - A peer that has accepted behind a forwarded port only claims its address, so it is judged too.
+ * - A request that is meant for a former member at this address is refused (former-members.ts).
  * - A banned peer is refused, and with TLS so is a peer with an unexpected key.
  */
 import type { NodeId } from '@hearsay/common/address';
@@ -35,7 +36,12 @@ export class Admission {
   /** Returns true, or else refuses the request and closes its connection. */
   admit(connection: Connection, id: NodeId, isTagged: boolean): boolean {
     const { banList, knownKeys } = this.context;
-    const { classic } = this.dialer;
+    const { classic, formerMembers } = this.dialer;
+    // This comes first, so that the peer learns nothing of the other cluster.
+    if (formerMembers.isForOther(connection, id)) {
+      this.refuse(connection, 'stranger');
+      return false;
+    }
     const { fingerprint, kind } = connection;
     const isBanned = banList.isBanned(banKeyOf(connection.remote.ip, id, fingerprint));
     knownKeys.recordClaim(id, fingerprint);

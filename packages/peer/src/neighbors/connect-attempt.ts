@@ -40,6 +40,11 @@ export interface Attempt {
   cancel(): void;
 }
 
+interface RequestForms extends Pick<FirstContactOptions, 'expectedForm' | 'mayDialAgain'> {
+  /** The marks of the member that the request is meant for. former-members.ts explains them. */
+  readonly sought?: readonly string[];
+}
+
 /** How other programs word the refusal of a request that they cannot read. */
 const unreadablePattern = /invalid|malformed|bad|format|error/i;
 
@@ -69,11 +74,12 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
   constructor(
     private readonly context: PeerContext,
     address: Address,
-    forms: Pick<FirstContactOptions, 'expectedForm' | 'mayDialAgain'>,
+    { sought, ...forms }: RequestForms,
     private readonly mayBeWay: boolean,
     private readonly done: (outcome: ConnectOutcome) => void,
   ) {
-    const text = encode({ kind: 'connect-request', from: context.self, isTagged: false });
+    const request = encode({ kind: 'connect-request', from: context.self, isTagged: false });
+    const text = sought ? `${encode({ kind: 'extensions', names: sought })}\n${request}` : request;
     const options = { to: address, role: 'peer', text, ...forms } as const;
     this.contact = new FirstContact(context, options, this);
     this.answerTimer = context.timers.create(() => {

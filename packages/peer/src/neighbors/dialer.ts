@@ -13,6 +13,7 @@ import { ClassicPeers } from './classic-peers.js';
 import { ConnectAttempt, type ConnectOutcome, confirmClassic } from './connect-attempt.js';
 import { DialQuota } from './dial-quota.js';
 import type { Discovery } from './discovery.js';
+import { FormerMembers } from './former-members.js';
 import type { Neighbor } from './neighbor.js';
 import type { NeighborTable } from './neighbor-table.js';
 import { Ways } from './ways.js';
@@ -35,6 +36,7 @@ export class Dialer {
   readonly quota: DialQuota;
   readonly classic: ClassicPeers;
   readonly ways: Ways;
+  readonly formerMembers: FormerMembers;
   private retryCount = 0;
 
   constructor(
@@ -47,6 +49,7 @@ export class Dialer {
     this.quota = new DialQuota(context, discovery, table);
     this.classic = new ClassicPeers(context, discovery);
     this.ways = new Ways(context, discovery, table, this.candidates);
+    this.formerMembers = new FormerMembers(context, discovery);
   }
 
   /** Picks known peers at random, so that `wanted` attempts are under way once they are dialed. */
@@ -85,7 +88,11 @@ export class Dialer {
     const to = table.get(id)?.route ?? addressOf(id);
     const mayDialAgain = () => !this.context.settings.refusesClassic && this.candidates.takeDial();
     const wasNeighbor = this.table.has(id) || this.candidates.lost.has(id);
-    const forms = { expectedForm: this.classic.expectedFormAt(id, wasNeighbor), mayDialAgain };
+    const sought = this.formerMembers.soughtAt(id);
+    // A member reads the first form, and no other form can name its marks.
+    const forms = sought
+      ? ({ sought, expectedForm: 'taggedLine', mayDialAgain: () => false } as const)
+      : { expectedForm: this.classic.expectedFormAt(id, wasNeighbor), mayDialAgain };
     const attempt = this.classic.requesters.has(id)
       ? confirmClassic(this.context, to, done)
       : new ConnectAttempt(this.context, to, forms, ways.arePossible, answered);
@@ -204,7 +211,11 @@ export class Dialer {
         return this.events.accepted(id, connection);
       }
       case 'refused':
-        this.context.connectFailures.setNewest(id, outcome.reason);
+        // If a stranger has the address, the member has ended, as if no process listened there.
+        this.context.connectFailures.setNewest(
+          id,
+          outcome.reason === 'stranger' ? 'refused' : outcome.reason,
+        );
         if (outcome.reason !== 'duplicate' && known !== undefined)
           return this.events.refused(known, outcome.reason);
         // Both ends have dialed, and the other end's connection stays in place of this one.
@@ -215,7 +226,8 @@ export class Dialer {
         this.context.connectFailures.setNewest(id, 'refused');
         this.context.ways.setNewest(id, { peer: outcome.peer, isEntrance: true, repeats: 0 });
         this.candidates.recordAbsence(id, this.table.size === 0);
-        return this.invite(outcome.peer);
+        // The worker behind a former member's port may belong to another cluster.
+        return this.formerMembers.soughtAt(id) ? undefined : this.invite(outcome.peer);
       case 'way':
         this.ways.found(id, outcome.peer);
         // If the peer's own address has failed, the next request goes through the way.

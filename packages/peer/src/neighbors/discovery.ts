@@ -20,7 +20,13 @@ export interface Discovery {
    * The other addresses that `--connect` and `--neighbors` stand for now. More may follow unless
    * the name server has answered for every name.
    */
-  readonly contacts?: { readonly ids: readonly NodeId[]; readonly isAnswered: boolean };
+  readonly contacts?: {
+    readonly ids: readonly NodeId[];
+    readonly isAnswered: boolean;
+    readonly missingName: string | undefined;
+  };
+  /** All seeds that the peer may register with. */
+  readonly seeds?: readonly NodeId[];
   /** The list of each seed, if the seeds decide by majority: then a single one is not trusted. */
   readonly listsToCompare?: readonly (readonly NodeId[])[];
   /** Whether a newer list can be requested. */
@@ -68,6 +74,8 @@ export interface DiscoveryEvents {
   /** The known peers have changed, or it is time to try failed candidates again. */
   knownPeersChanged(): void;
   neighborIds(): Iterable<NodeId>;
+  /** Whether a member had this address, and no neighbor is there now. */
+  mayBeStranger(id: NodeId): boolean;
   /** Checks whether a peer can be reached at its address. If so, `addressVerified` is called. */
   verifyAddress(id: NodeId): void;
   /** These peers became known when most seeds answered again: a partition may have hidden them. */

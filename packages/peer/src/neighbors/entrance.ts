@@ -27,6 +27,8 @@ export class Entrance implements ConnectionHandler {
     const { connections, selfId } = this.context;
     const decoded = decode(text);
     const message = decoded.ok && connection.kind === 'hearsay' ? decoded.value : undefined;
+    // The marks of a former member precede a connect request.
+    if (message?.kind === 'extensions') return;
     if (message?.kind === 'register')
       return this.answerWithList(connection, formatAddress(message.peer));
     // A liveness request is meant for the worker that is gone, so it gets no reply.

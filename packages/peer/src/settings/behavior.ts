@@ -16,8 +16,8 @@ export interface Behavior extends ServiceBehavior {
   /** In a mesh, only a few members watch each member, unless the user wants to see pings. */
   readonly sharesWatching: boolean;
   /**
-   * Without `--host`, the peer listens where other machines reach it even if it knows none of them,
-   * and follows a new IP.
+   * Without `--host`, a peer that may leave loopback listens where other machines reach it even if
+   * it knows none of them, and follows a new IP.
    */
   readonly choosesIp: boolean;
 }
@@ -35,6 +35,7 @@ const behaviors = {
     sharesWatching: false,
     choosesIp: false,
     yieldsAfterEachMessage: true,
+    showsAutomaticGossip: true,
   },
   lan: {
     announcesAtStart: true,
@@ -48,6 +49,7 @@ const behaviors = {
     sharesWatching: true,
     choosesIp: true,
     yieldsAfterEachMessage: false,
+    showsAutomaticGossip: false,
   },
 };
 

@@ -131,6 +131,11 @@ export const peerOptions = {
   statusIntervalMs: shared.statusIntervalMs,
   http: shared.http,
   ...shared.keyOptions,
+  open: flag('--open', {
+    help:
+      'let anyone join a peer with --profile lan or with handlers beyond loopback; in a closed ' +
+      'network, let Redis clients on this machine in without a password',
+  }),
   knownPeers: file('--known-peers FILE', unset('none'), {
     heading: 'Encryption (--transport tls):',
     help: 'file that keeps the known peers and their keys for the next run',

@@ -83,8 +83,9 @@ export function lanHelp(): string {
   });
   return (
     `--profile lan sets these defaults, which any flag overrides: ${flags.join(' ')}. ` +
-    'With --config, the peer uses seeds instead of a mesh. The peer also listens on the IP that ' +
-    'leads to the other members, writes a log file only with --log-dir, waits longer for others ' +
-    'while it is slow itself, and leaves the network on SIGTERM or Ctrl-C.'
+    'With --config, the peer uses seeds instead of a mesh. With a secret, --ca or --open, it ' +
+    'listens on the IP that leads to the other members, and otherwise only on loopback. The peer ' +
+    'also writes a log file only with --log-dir, waits longer for others while it is slow ' +
+    'itself, and leaves the network on SIGTERM or Ctrl-C.'
   );
 }

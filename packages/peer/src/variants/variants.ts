@@ -24,6 +24,8 @@ import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 export interface VariantOptions {
   /** Peers to join through. */
   readonly connect?: readonly Contact[];
+  /** Whether the user has also named this peer itself there. */
+  readonly listsItself?: boolean;
   /** The other workers of this host at the start. Unlike `connect`, they need not return. */
   readonly siblings?: readonly Address[];
   /** Fixed neighbors. */

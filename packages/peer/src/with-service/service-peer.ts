@@ -38,13 +38,19 @@ export class ServicePeer extends Peer {
     super(options);
     this.unusableNames = new UnusableNames(options.connect ?? [], options.self.ip);
     this.siblings = options.siblings?.map(formatAddress) ?? [];
-    this.service = new MessagingService(this.createHost(), options);
+    this.service = new MessagingService(this.createHost(options), options);
     this.extensions.service = this.service;
+    this.neighbors.dialer.formerMembers.own = {
+      run: this.service.context.run,
+      name: options.profile?.name,
+      dataFile: options.mapStore?.data.fileId,
+    };
     this.agent = new Agent(this.service);
   }
 
-  private createHost(): ServiceHost {
+  private createHost({ listsItself }: PeerOptions): ServiceHost {
     const { context, discovery, neighbors, gossip, liveness } = this;
+    const { formerMembers } = neighbors.dialer;
     return {
       context,
       neighbors: {
@@ -53,6 +59,7 @@ export class ServicePeer extends Peer {
         ids: () => gossip.targets.ids(),
         isJoining: () => discovery.isJoining === true || neighbors.isConnecting,
         whyNotFirst: () => whyNotFirst(this),
+        missingName: () => (listsItself ? undefined : discovery.contacts?.missingName),
         areAllDown: () => areAllDown(this),
         contacts: () => contactsOf(this),
         failureAt: (id) => failureAt(context, id),
@@ -60,6 +67,8 @@ export class ServicePeer extends Peer {
         listed: () => (discovery.usesSeeds === true ? discovery.knownPeers : []),
         refreshLists: () => discovery.refreshSoon(),
         introduce: (ids) => discovery.introduce?.(ids),
+        ownMarks: () => formerMembers.ownMarks(),
+        memberEnded: (id, identity) => formerMembers.ended(id, identity),
         check: (neighbor: Neighbor) => liveness.ask(neighbor),
         requestReply: (neighbor: Neighbor) =>
           neighbor.sendLivenessRequest(livenessRequest(context)),

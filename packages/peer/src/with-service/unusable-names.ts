@@ -1,6 +1,6 @@
 /**
  * The names in `--connect` that have IPs, but none that this peer can use, usually because one is
- * IPv4 and the other IPv6. Unlike a name that does not exist, such a name stands for other members.
+ * IPv4 and the other IPv6. Such a name stands for members that this peer cannot reach.
  */
 import { type Address, formatIp } from '@hearsay/common/address';
 import { type Contact, usableIps } from '@hearsay/common/node/host-name';

@@ -41,6 +41,7 @@ async function locate(connect: string, place: Place, given: Partial<PeerValues &
   const values: PeerValues = {
     ...peerDefaults,
     preset: 'lan',
+    open: true,
     noSeeds: true,
     port: 7000,
     connect: endpoints.ok ? endpoints.value : [],
@@ -57,7 +58,44 @@ const ipv6First = { ...dual, named: ['fd00::5', '10.0.0.5'] };
 const ipv6Pod = { ips: ['fd00::5'], gateway: '169.254.172.2', gateway6: 'fd00::5' };
 const names = { web: ['10.0.0.9', 'fd00::9'] };
 
-describe('with --profile lan and no --host, a peer', () => {
+describe.each<[string, Partial<PeerValues>]>([
+  ['the profile lan', {}],
+  [
+    'a handler',
+    { preset: 'course', on: [{ on: 'join', event: 'join', filter: undefined, command: 'true' }] },
+  ],
+])('without a secret or --open, a peer with %s', (_, kind) => {
+  const names = { web: ['10.0.0.9'], localhost: ['127.0.0.1'], debian: ['127.0.1.1'] };
+  const locateShy = (connect: string, given: Partial<PeerValues & SeedSource> = {}) =>
+    locate(connect, { ...two, names }, { ...kind, open: false, ...given });
+
+  test.each(['', '7001', 'localhost:7001', 'debian:7001'])(
+    'stays on loopback with the contacts "%s"',
+    async (connect) => expect((await locateShy(connect)).ip).toBe('127.0.0.1'),
+  );
+
+  test.each<[string, string, Partial<PeerValues & SeedSource>?]>([
+    ['10.0.0.9:7000', '7001,10.0.0.9:7000'],
+    ['web:7000', 'web:7000'],
+    ['unknown:7000', 'unknown:7000'],
+    ['10.0.0.5', '', { host: '10.0.0.5' }],
+    ['0.0.0.0', '', { host: '0.0.0.0', advertise: { ip: '127.0.0.1', port: 7000 } }],
+    ['10.0.0.1:7000', '', { advertise: { ip: '10.0.0.1', port: 7000 } }],
+    ['10.0.0.9:7000', '', { neighbors: [{ host: '10.0.0.9', port: 7000 }] }],
+    ['10.0.0.9:5001', '', { noSeeds: false, seeds: ['127.0.0.1:5001', '10.0.0.9:5001'] }],
+  ])('refuses to start because of %s (case %#)', async (remote, connect, given) => {
+    await expect(locateShy(connect, given)).rejects.toThrow(`${remote} is not a loopback address`);
+  });
+
+  test.each([{ secretFile: 'secret' }, { ca: 'ca.pem' }])(
+    'leaves loopback with %j',
+    async (given) => {
+      expect((await locateShy('web:7000', given)).ip).toBe('10.0.0.5');
+    },
+  );
+});
+
+describe('with --profile lan and --open, a peer without --host', () => {
   test.each<[string, string, Place, string]>([
     [
       'the IP that leads to the members',

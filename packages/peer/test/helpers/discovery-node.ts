@@ -81,6 +81,7 @@ export class DiscoveryNode extends BaseNode {
           this.updates += 1;
         },
         neighborIds: () => [],
+        mayBeStranger: () => false,
         verifyAddress: () => {},
         foundAfterPartition: (peers) => this.foundAfterPartition.push(...peers),
         namedByNeighbor: () => {},

@@ -1,7 +1,7 @@
 /** When a peer that joins through a host name is ready, as behind a headless service. */
 import { failure } from '@hearsay/common/result';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
-import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { addressAt, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 
 /** Starts a peer at 10.0.0.11, and says after 30 seconds why it is not ready. */
@@ -16,8 +16,32 @@ function whyNotReady(prepare: (simulator: TestCluster['simulator']) => void) {
   return monitor.whyNotReady();
 }
 
-test('the first pod is ready if the name does not exist yet, or has only its own IP', () => {
-  expect(whyNotReady(() => {})).toBeUndefined();
+test('a name that does not exist founds no cluster', () => {
+  expect(whyNotReady(() => {})).toContain('because web has no address: correct the name, or list');
+});
+
+test.each([
+  { listsItself: false, isReady: false },
+  { listsItself: true, isReady: true },
+])(
+  'two peers beside a name that does not exist are ready: $isReady',
+  ({ listsItself, isReady }) => {
+    const cluster = new TestCluster();
+    const monitors = [7000, 7001].map((port) => {
+      const connect = [{ host: 'wbe', port, ips: [] }, addressAt(14_001 - port)];
+      const settings = { overlay: 'mesh', announcesAtStart: true } as const;
+      const monitor = new PeerMonitor();
+      monitor.watch(cluster.startWithoutSeeds(port, { connect, listsItself, settings }).node);
+      return monitor;
+    });
+    cluster.simulator.run({ forMs: 600_000 });
+    expect(monitors.map((one) => one.stats())).toMatchObject(
+      Array(2).fill({ ready: isReady, neighbors: 1 }),
+    );
+  },
+);
+
+test('the first pod is ready if the name has only its own IP', () => {
   expect(whyNotReady(({ hostNames }) => hostNames.set('web', ['10.0.0.11']))).toBeUndefined();
 });
 
@@ -31,9 +55,16 @@ test('a peer is not ready while the name has only IPs of the other family', () =
   expect(why).toContain('web has only IPs such as [fd00::12], which cannot be used from 10.0.0.11');
 });
 
-test('a peer is ready again when a name of the other family disappears', () => {
+test('a peer is ready when a name of the other family changes to its own IP', () => {
   const why = whyNotReady((simulator) => {
-    simulator.ipsOf = () => (simulator.nowMs < 10_000 ? ['fd00::12'] : []);
+    simulator.ipsOf = () => (simulator.nowMs < 10_000 ? ['fd00::12'] : ['10.0.0.11']);
+  });
+  expect(why).toBeUndefined();
+});
+
+test('the first pod stays ready when its name disappears', () => {
+  const why = whyNotReady((simulator) => {
+    simulator.ipsOf = () => (simulator.nowMs < 10_000 ? ['10.0.0.11'] : []);
   });
   expect(why).toBeUndefined();
 });

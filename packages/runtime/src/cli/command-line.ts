@@ -91,7 +91,8 @@ export function readCommandLine<O extends Options>(
     const texts = new Map<string, unknown>();
     const added = toCommander(option, texts);
     const variable = variableOf(option.flag);
-    if (readsVariables && process.env[variable]) added.env(variable);
+    const isSet = option.isForSecurity ? variable in process.env : Boolean(process.env[variable]);
+    if (readsVariables && isSet) added.env(variable);
     if (option.heading !== undefined) command.optionsGroup(option.heading);
     command.addOption(added);
     return { name, option, texts, added };

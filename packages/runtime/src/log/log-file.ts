@@ -8,6 +8,7 @@
 import {
   close,
   constants,
+  fchmodSync,
   fstatSync,
   openSync,
   type Stats,
@@ -18,6 +19,7 @@ import {
   write,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { makeFolder } from '../files/make-folder.js';
 import { describeError } from '../files/system-error.js';
 import { isSameFile } from '../system/files.js';
@@ -37,6 +39,8 @@ interface OpenedLog {
 }
 
 export class LogFile {
+  /** Only `makePrivate` changes this. */
+  isPrivate = false;
   /** Undefined until the first line, and while the file cannot be opened. */
   private opened: OpenedLog | undefined;
   /** The first buffer may be partly written. */
@@ -76,6 +80,12 @@ export class LogFile {
 
   get waitingBytes(): number {
     return this.queue.reduce((sum, { length }) => sum + length, -this.writtenBytes);
+  }
+
+  /** From now on, only this user can read the file, and each file that replaces it. */
+  makePrivate(): void {
+    this.isPrivate = true;
+    if (this.opened !== undefined) closeToOthers(this.opened);
   }
 
   /** @param lines whole lines, each with its line end. */
@@ -198,7 +208,7 @@ export class LogFile {
         throw new Error(`${owner}, is writing it: choose another folder with --log-dir`);
       if (!this.hasWritten) rotateLog(this.path);
     }
-    const opened = openLog(this.path);
+    const opened = openLog(this.path, this.isPrivate);
     this.size = 0;
     if (this.hasWritten) {
       this.warn(`the log file ${this.path} was removed or moved; a new one was created`);
@@ -239,9 +249,17 @@ function isSameLog(opened: OpenedLog, error: NodeJS.ErrnoException | null, found
  * Appends to the file. A pipe is also opened for reading, because otherwise opening it requires a
  * reader.
  */
-function openLog(path: string): OpenedLog {
+function openLog(path: string, isPrivate: boolean): OpenedLog {
   const isPipe = statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false;
   const { O_RDWR, O_WRONLY, O_CREAT, O_APPEND, O_NONBLOCK } = constants;
-  const file = openSync(path, (isPipe ? O_RDWR : O_WRONLY | O_CREAT | O_APPEND) | O_NONBLOCK);
-  return { file, stats: fstatSync(file) };
+  const flags = (isPipe ? O_RDWR : O_WRONLY | O_CREAT | O_APPEND) | O_NONBLOCK;
+  const file = openSync(path, flags, isPrivate ? 0o600 : 0o666);
+  const opened = { file, stats: fstatSync(file) };
+  if (isPrivate) closeToOthers(opened);
+  return opened;
+}
+
+/** A device, a pipe or another user's file is there on purpose, and keeps its mode. */
+function closeToOthers({ file, stats }: OpenedLog): void {
+  if (stats.isFile()) attempt(() => fchmodSync(file, 0o600));
 }

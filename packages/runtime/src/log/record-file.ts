@@ -5,6 +5,7 @@
  * The commands write it through winston (node-log.ts). The library calls `record` directly, so that
  * it does not load winston into a user's program.
  */
+import { isConfidential } from '@hearsay/common/log/confidential';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { withNote } from '@hearsay/common/log/severity';
@@ -58,6 +59,7 @@ export class RecordFile {
 
   add(line: LogLine): void {
     this.firstRecord ??= line.record;
+    if (!this.file.isPrivate && isConfidential(line.record)) this.file.makePrivate();
     this.output.add(line);
   }
 

@@ -313,7 +313,8 @@ export class SocketRuntime implements Runtime {
     if (this.isFlushDue && this.isCatchingUp()) this.endTurn();
   };
 
-  private endTurn(): void {
+  /** Lets the node finish the work of this turn, and writes what it has sent. */
+  endTurn(): void {
     const { isBatchEndRequested } = this;
     this.isBatchEndRequested = false;
     if (isBatchEndRequested && !this.isHalted) this.node.batchEnded();

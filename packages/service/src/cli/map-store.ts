@@ -7,7 +7,7 @@ import { openDataFile } from '@hearsay/runtime/data-file';
 import type { Machine } from '@hearsay/runtime/machine';
 import { SERVICE_LIMITS } from '../limits.js';
 import { mapFileHeader, parseMapFile, replicaText } from '../maps/map-file.js';
-import { Replica } from '../maps/replica.js';
+import type { Replica } from '../maps/replica.js';
 
 const limits = withDefaults(SERVICE_LIMITS, LIMITS);
 
@@ -23,13 +23,11 @@ const format = {
   includes: (data: Replica, other: Replica) =>
     other.writers.values().every((writer) => data.lastOf(writer) >= writer.last),
   effects: {
-    empty: 'no maps are restored: if it had data, stop this peer and restore a copy',
+    empty: 'no maps can be restored: restore a copy, or delete the file to start without them',
     torn: 'the last change, which is left out',
     unwritable: 'changes of maps stay only in memory',
   },
 };
-
-const unwritable = { append: () => false, sync: () => false, replace: () => false, close() {} };
 
 /** `givenPort` is the port of the options, if the peer is a worker that has moved to another. */
 type Values = ServiceValues & { readonly givenPort?: number };
@@ -50,15 +48,13 @@ function inheritanceOf({ port, givenPort = port }: Values) {
 }
 
 /** Rejects with a `StartError`. */
-export async function openMapStore(values: Values, { warn }: Machine) {
+export async function openMapStore(values: Values, { warn, secret }: Machine) {
   const path = mapFileOf(values);
   if (!path) return undefined;
-  try {
-    return await openDataFile(path, warn, { ...format, inherits: inheritanceOf(values) });
-  } catch (error) {
-    // The variable may be meant only for the seeds, so it must not keep a peer from starting.
-    if (values.dataDir !== process.env.HEARSAY_DATA_DIR) throw error;
-    warn(`this peer cannot save maps in HEARSAY_DATA_DIR: ${(error as Error).message}`);
-    return { data: new Replica(limits), file: unwritable };
-  }
+  // The other members recognize a restarted one by this ID. On a full disk it may stay unsaved.
+  const complete = (data: Replica) => {
+    data.fileId ??= secret();
+    return false;
+  };
+  return openDataFile(path, warn, { ...format, complete, inherits: inheritanceOf(values) });
 }

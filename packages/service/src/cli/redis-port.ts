@@ -2,6 +2,7 @@
 
 import { createServer, type Socket } from 'node:net';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
+import { closedBy } from '@hearsay/common/options/node-options';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
 import { type FileUse, readExactTextFile } from '@hearsay/runtime/files/text-file';
@@ -30,16 +31,35 @@ const passwordUse: FileUse = {
   createHint: 'create it with "hearsay secret"',
 };
 
-/** Throws a `StartError`, also if other machines could use the port without a password. */
+/**
+ * Whether only a password keeps the other users of this machine out of the peer's network. They
+ * could join an open network anyway.
+ */
+export function guardsClosedNetwork(values: ServiceValues): boolean {
+  return values.redis !== undefined && closedBy(values) !== undefined && !values.open;
+}
+
+/**
+ * Throws a `StartError`, also if strangers could use the port without a password.
+ * @param values has `redisPassword` if the library has made one.
+ */
 export function redisPasswordOf(
-  { redis, redisPasswordFile: path }: ServiceValues,
+  values: ServiceValues & { readonly redisPassword?: string | undefined },
   { warn }: Machine,
 ) {
-  const { host = 'localhost' } = redis ?? {};
+  const { redis: { host = 'localhost' } = {}, redisPasswordFile: path, redisPassword } = values;
+  if (redisPassword !== undefined) return redisPassword;
   if (path === undefined) {
-    if (host.toLowerCase() === 'localhost' || isLoopbackIp(parseIp(host) ?? '')) return undefined;
-    const risk = `anyone who can reach ${host} could publish and subscribe through --redis`;
-    throw new StartError('INVALID_OPTION', `${risk}: add --redis-password-file`);
+    const refusal = (who: string, fix: string) =>
+      new StartError(
+        'INVALID_OPTION',
+        `${who} could publish and subscribe through --redis: ${fix}`,
+      );
+    if (host.toLowerCase() !== 'localhost' && !isLoopbackIp(parseIp(host) ?? ''))
+      throw refusal(`anyone who can reach ${host}`, 'add --redis-password-file');
+    if (!guardsClosedNetwork(values)) return undefined;
+    const fix = 'add --redis-password-file, or allow that with --open';
+    throw refusal('without the secret, every user of this machine', fix);
   }
   const text = valueOrThrow(readExactTextFile(path, passwordUse), 'INVALID_FILE').trim();
   if (text === '' || /[\r\n]/.test(text)) {

@@ -30,6 +30,11 @@ export interface Run {
   revision: number;
 }
 
+/** The assignment's automatic messages have no content. They come one by one, and in no stream. */
+export function isAutomaticGossip({ topic, messages: [first] }: Run): boolean {
+  return topic === undefined && first?.data === undefined && first?.text === '';
+}
+
 /** Its methods run inside the peer, and must not throw. */
 export interface Sink<Detail = unknown> {
   /** This stands for the sink where a reference would keep its buffers alive. */

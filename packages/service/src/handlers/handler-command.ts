@@ -8,6 +8,9 @@ import type { AgentEvent } from '../types.js';
 
 export type HandledEvent = AgentEvent | ChangeEvent;
 
+/** A peer that inherits HEARSAY_PEER_CLOSED_BY refuses to come up open. */
+export type OwnPeer = NamedMember & { readonly closedBy?: string | undefined };
+
 /** Bytes of a variable. Windows allows 32,767 characters, and Linux 128 kB. */
 const variableBytesMax = 16_384;
 
@@ -15,11 +18,17 @@ const variableBytesMax = 16_384;
  * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
  * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
  */
-export function commandFor(text: string, event: HandledEvent, self: NamedMember): ShellCommand {
+export function commandFor(text: string, event: HandledEvent, self: OwnPeer): ShellCommand {
   const json = event.event === 'change' ? event : eventToJson(event, variableBytesMax);
   const { event: name, ...subjects } = json;
   // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
-  const all = { event: name, peer: self.address, peerName: self.name, ...subjects };
+  const all = {
+    event: name,
+    peer: self.address,
+    peerName: self.name,
+    peerClosedBy: self.closedBy,
+    ...subjects,
+  };
   const message = event.event === 'message' ? event.message : undefined;
   const content = message && (message.data ?? Buffer.from(message.text));
   return {

@@ -8,9 +8,10 @@
  */
 
 import { TextDecoder } from 'node:util';
-import type { NamedMember, Query } from '@hearsay/common/api';
+import type { Query } from '@hearsay/common/api';
 import type { OutputStream, Shell } from '@hearsay/common/node/shell';
 import type { Handler } from '@hearsay/common/options/handler';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
@@ -19,7 +20,7 @@ import type { HostContext } from '../host-context.js';
 import { type Content, Unread, type UnreadQueue } from '../memory/unread.js';
 import { memoryOfText } from '../text-memory.js';
 import type { Reply } from '../types.js';
-import { commandFor, type HandledEvent } from './handler-command.js';
+import { commandFor, type HandledEvent, type OwnPeer } from './handler-command.js';
 
 export const HANDLER_LIMITS = {
   /** Events that wait for one handler: a `join` for each member of the largest network. */
@@ -58,7 +59,7 @@ interface Queue extends UnreadQueue {
 }
 
 export class Handlers {
-  private readonly self: NamedMember;
+  private readonly self: OwnPeer;
   private readonly queues: readonly Queue[];
   /** The function that abandons each running command, with the queue of that command. */
   private readonly runs = new Map<() => void, Queue>();
@@ -70,11 +71,11 @@ export class Handlers {
 
   constructor(
     private readonly peer: HostContext,
-    agent: Agent,
+    private readonly agent: Agent,
     private readonly shell: Shell,
   ) {
     const handlers = peer.settings.on;
-    this.self = agent.self;
+    this.self = { ...agent.self, closedBy: closedBy(peer.settings) };
     this.unread = new Unread(agent.memory, peer.timers);
     const { share } = this.unread;
     share.bytesMax = Math.max(share.bytesMax, handlers.length * HANDLER_LIMITS.waitingBytesMax);
@@ -88,6 +89,7 @@ export class Handlers {
     share.owners.push(() => (hasJobs() ? Infinity : 0));
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply, bytesMax) => this.answer(query, reply, bytesMax));
+    agent.life.workListeners.add(() => this.startWaiting());
     agent.life.work.add({
       isRunning: () => this.askers.values().some(({ endMs }) => peer.runtime.monotonicMs() < endMs),
     });
@@ -184,6 +186,7 @@ export class Handlers {
     const running = [...this.runs.values()];
     const ready = this.queues.filter((queue) => {
       const rivals = running.filter((one) => isForQueries(one) === isForQueries(queue));
+      if (queue.handler.event === 'message' && this.agent.life.lacksMaps) return false;
       if (queue.jobs.length === 0 || rivals.length >= handlersMax) return false;
       return isForQueries(queue) || !rivals.includes(queue);
     });

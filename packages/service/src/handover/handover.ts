@@ -227,8 +227,8 @@ export class Handover {
     const { context, maps } = this;
     this.outcome = { loss };
     if (loss !== undefined) {
-      const isLate = this.nowMs >= (this.closing as Wait).endMs;
-      const remedy = isLate
+      const isMissed = !isLast(this.heirs) || (this.closing as Wait).queued() > 0;
+      const remedy = isMissed
         ? 'check the network, or raise --close-timeout'
         : 'start another member before the last one closes';
       const onMaps = maps?.isSaved
@@ -238,6 +238,7 @@ export class Handover {
         event: 'handover-failed',
         ...loss,
         remedy: remedy + (loss.entries > 0 ? onMaps : ''),
+        ...(!isMissed && { note: 'this peer is the last member, so no other one needs them' }),
       });
     } else this.warnIfHeirsAreAbsent();
     for (const done of this.closers.splice(0)) done(loss);

@@ -20,6 +20,7 @@ import {
   atStart,
   decide,
   type Facts,
+  fetching,
   type LinkFacts,
   type ReadinessEvent,
   readyLevel,
@@ -60,6 +61,8 @@ export class CatchUp {
   private isDue = false;
   private isWatching = false;
   private readonly startMs: number;
+  /** The oldest process whose maps this peer has had: at first its own. */
+  private eldest: Pick<LinkFacts, 'id' | 'startMs'>;
 
   /** @param usedMaps gives undefined until the maps are first used. */
   constructor(
@@ -70,8 +73,12 @@ export class CatchUp {
     private readonly usedMaps: () => UsedMaps | undefined,
   ) {
     this.startMs = this.nowMs;
+    this.eldest = { id: context.peer.selfId, startMs: this.startMs };
     context.turn.define(steps.readiness, () => this.flush());
-    links.listeners.push({ activated: () => this.changed() });
+    links.listeners.push({
+      activated: () => this.changed(),
+      opened: (link) => this.recordLevel(link, unknownLevel),
+    });
   }
 
   get level(): number {
@@ -87,7 +94,8 @@ export class CatchUp {
 
   /** Why the peer has not caught up, if it has not. This changes nothing. */
   whyNot(): string | undefined {
-    if (this.readiness.state === 'caught up') return undefined;
+    if (this.readiness.state === 'caught up')
+      return this.context.life.lacksMaps ? fetching : undefined;
     // The last decision may be older than the events of this turn.
     const { state, reason, doubt } = decide(this.readiness, this.factsAt(this.nowMs));
     // A peer that gives up on a member is ready only when it has warned of that.
@@ -141,6 +149,7 @@ export class CatchUp {
 
   mapsStarted(): void {
     this.apply('maps started');
+    this.holdWorkIfBehind();
     this.changed();
   }
 
@@ -163,9 +172,18 @@ export class CatchUp {
     if (said !== undefined) {
       this.levels.set(link, { own: this.levels.get(link)?.own, said });
       this.neighborLacksMaps(link.neighbor);
+      this.recordLevel(link, said);
     } else this.levels.set(link, { said: unknownLevel });
     this.tell(link);
+    // The messages that follow a greeting arrive before the end of this turn.
+    if (said === undefined) this.holdWorkIfBehind();
     this.changed();
+  }
+
+  /** A request to a role would have to wait at a neighbor that has not caught up. */
+  recordLevel({ neighbor }: Link, level: number): void {
+    if (level < readyLevel) this.context.starting.add(neighbor);
+    else this.context.starting.delete(neighbor);
   }
 
   // Deciding
@@ -194,6 +212,7 @@ export class CatchUp {
     this.readiness = decide(before, this.factsAt(nowMs));
     const { state, level, reason, doubt, waitingMs = Infinity, nextMs } = this.readiness;
     if (doubt !== undefined) this.warn('maps-incomplete', doubt);
+    this.holdWorkIfBehind();
     if (level !== before.level && maps) this.context.turn.request(steps.maps);
     if (level !== before.level || state !== before.state)
       for (const link of links.open.values()) this.tell(link);
@@ -201,11 +220,31 @@ export class CatchUp {
     if (isReady) this.warnings.clear();
     if (isReady || !links.isActive) return isReady;
     const progressMs = Math.max(waitingMs, maps?.progressMs ?? -Infinity);
-    const warningMs = progressMs + peer.limits.unreadyWarningMs;
+    // Members may start in any order, so one that has found no other is patient for longer.
+    const aloneMs = this.members.hasMetAny ? Infinity : this.startMs + peer.limits.lostSourceMs;
+    const warningMs = Math.min(progressMs + peer.limits.unreadyWarningMs, aloneMs);
     if (nowMs >= warningMs) this.warn('not-ready', reason);
     for (const atMs of [nextMs, warningMs, this.offersAnsweredMs, context.life.joinEndMs])
       if (atMs !== undefined && atMs > nowMs) turn.lookAt(atMs);
     return false;
+  }
+
+  /**
+   * A newcomer holds its program's work back until it has caught up. So does a peer that has taken
+   * its network for the first, from the greeting of an older member until it has that one's maps.
+   * A peer without room for the maps would wait forever, and has warned of that.
+   */
+  private holdWorkIfBehind(): void {
+    const { context, links, maps, members } = this;
+    const isOlder = ({ id, startMs }: LinkFacts) =>
+      startMs < this.eldest.startMs && id !== this.eldest.id;
+    const all = [...links.open.values()].map((link) => this.factsOf(link));
+    for (const link of all) if (link.level >= readyLevel && isOlder(link)) this.eldest = link;
+    const awaitsElder = all.some(
+      (link) => link.level === unknownLevel && link.mayHaveBrought && isOlder(link),
+    );
+    const isNewcomer = maps !== undefined && this.readiness.state === 'new' && members.hasMetAny;
+    context.life.setLacksMaps((awaitsElder || isNewcomer) && maps?.shortage.isOn !== true);
   }
 
   private factsAt(nowMs: number): Facts {
@@ -234,6 +273,7 @@ export class CatchUp {
           : neighbors.list().every((one) => this.isHeard(one, nowMs)),
       isAlone: first === undefined,
       whyNotFirst: first === undefined ? this.whyNotFirst() : undefined,
+      missingName: neighbors.missingName(),
       contactFailures: absent.flatMap(
         (id) => neighbors.failureAt(id) ?? (isSilent(id) ? 'no answer' : []),
       ),

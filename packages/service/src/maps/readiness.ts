@@ -25,7 +25,7 @@ export const readyLevel = 3;
 /** A neighbor has this level until this peer has its state. It is one below the lowest level. */
 export const unknownLevel = -1;
 
-const fetching = 'this peer is still fetching the maps';
+export const fetching = 'this peer is still fetching the maps';
 const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
 const sourceLost = 'this peer has lost the neighbor with the maps before they arrived';
 const memoryShort = "this peer's memory cannot hold the maps";
@@ -54,6 +54,8 @@ export interface Facts {
   readonly isAlone: boolean;
   /** Why a peer that is alone cannot be the first member. */
   readonly whyNotFirst: string | undefined;
+  /** A name among the contacts that has no address. */
+  readonly missingName: string | undefined;
   /** Why each contact that is not reached has failed, if it has, and whether those are all. */
   readonly contactFailures: readonly string[];
   readonly reachesNoContact: boolean;
@@ -202,7 +204,12 @@ function advance(next: Draft, facts: Facts): string | undefined {
 
 /** @returns the reason while the peer waits for a contact that may be running with the maps. */
 function awaitContacts(next: Draft, facts: Facts): string | undefined {
-  const { limits, nowMs } = facts;
+  const { limits, nowMs, missingName } = facts;
+  // A misspelled name must not found an empty cluster, which a rolling update would take for whole.
+  if (missingName !== undefined) {
+    const fix = "correct the name, or list the first member's own address in its --connect";
+    return `this peer cannot find its cluster, because ${missingName} has no address: ${fix}`;
+  }
   const failures = facts.contactFailures.filter(
     (failure) => !['refused', 'self', 'classic'].includes(failure),
   );

@@ -63,6 +63,8 @@ export class Replica {
   removedBytes = 0;
   /** An estimate of the memory of all entries, tombstones and writers. */
   memoryBytes = 0;
+  /** The random ID of the data file that keeps this replica, if one does. */
+  fileId: string | undefined;
   /** A key has at most one lasting entry, and one of each holder. */
   private readonly slots = new Map<string, Entry[]>();
   private readonly tombstones = { lasting: new Set<Entry>(), ephemeral: new Set<Entry>() };

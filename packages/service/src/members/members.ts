@@ -58,8 +58,11 @@ export class Members {
     });
     this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
-    this.list.listeners.add((change) => {
+    this.list.listeners.add((change, { address }) => {
       if (change === 'join') context.life.memberJoined();
+      if (change !== 'dead' && change !== 'left') return;
+      const { run, name } = this.list.entries.get(address)?.claim.profile ?? {};
+      context.neighbors.memberEnded(address, { run, name });
     });
     this.probes = new MemberProbes(context, this.list, this.unreached);
     this.distantSuspects = new DistantSuspects(context, this.list, links);

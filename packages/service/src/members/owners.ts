@@ -5,22 +5,28 @@
 
 import { hash } from 'node:crypto';
 import type { MemberInfo, OwnerOptions } from '@hearsay/common/api';
+import type { Lifecycle } from '../lifecycle.js';
 import { hasTags } from './member-entry.js';
 import type { Members } from './members.js';
 
 export class Owners {
   private readonly watchers = new Set<() => void>();
 
-  constructor(private readonly members: Members) {
+  constructor(
+    private readonly members: Members,
+    private readonly life: Lifecycle,
+  ) {
+    life.workListeners.add(() => this.check());
     members.list.listeners.add(() => this.check());
     members.clocks.listeners.add(() => this.check());
   }
 
-  /** Reports the first owner once the members are known, and then each change. */
+  /** Reports the first owner once the members and the maps are known, and then each change. */
   watch(key: string, options: OwnerOptions, listener: (owner: MemberInfo | undefined) => void) {
     let last: { address: string | undefined } | undefined;
     const check = () => {
       if (!this.members.isSettled || !this.watchers.has(check)) return;
+      if (last === undefined && this.life.lacksMaps) return;
       const owner = this.of(key, options);
       if (last === undefined || last.address !== owner?.address) listener(owner);
       last = { address: owner?.address };
@@ -35,7 +41,7 @@ export class Owners {
     for (const check of this.watchers) check();
   }
 
-  of(key: string, { tags = {}, quorum = 0 }: OwnerOptions): MemberInfo | undefined {
+  of(key: string, { tags, quorum = 0 }: OwnerOptions): MemberInfo | undefined {
     const { members } = this;
     const { problem, refused } = members.clocks;
     if (problem !== undefined) return undefined;
@@ -53,6 +59,7 @@ export class Owners {
       const score = hash('sha256', `${member.address} ${key}`);
       if (best === undefined || score > best.score) best = { member, score };
     }
-    return best?.member;
+    const isOwn = best?.member.address === members.list.own.claim.address;
+    return isOwn && this.life.lacksMaps ? undefined : best?.member;
   }
 }

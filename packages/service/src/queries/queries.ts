@@ -4,11 +4,13 @@
  * was cut in silence. A request goes directly to one member, whose responders see it as a query
  * without tags.
  *
- * A closing peer starts neither. It declines a request, and stays silent for a query.
+ * Both wait while the peer lacks the maps. A closing peer starts neither.
+ * It declines a request, and stays silent for a query.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import type { AskResult, Query } from '@hearsay/common/api';
+import { Fifo } from '@hearsay/common/fifo';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
@@ -32,6 +34,14 @@ import { Unanswered } from './unanswered.js';
 
 type Draft = { -readonly [Field in keyof Query]: Query[Field] };
 
+/** A request or a query that waits for the maps. */
+interface Held {
+  readonly query: Query;
+  readonly bytesMax: number;
+  readonly endMs: number;
+  reply(answer: Reply): void;
+}
+
 /** A responder's promises and closures take about this much for each request. */
 const overheadBytes = 512;
 
@@ -45,6 +55,7 @@ export class Queries {
   private readonly seen: SeenRequests;
   private readonly unanswered: Unanswered;
   private readonly assemblies: Assemblies;
+  private readonly held = new Fifo<Held>();
   /** A closed network does not limit the rate of requests. */
   private readonly requestRates: RateLimiter | undefined;
 
@@ -60,6 +71,7 @@ export class Queries {
     this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedAuthorsMax);
     this.unanswered = new Unanswered(context.peer, context.memory.shares.responding);
     this.assemblies = new Assemblies(context.peer, context.memory.shares.responding);
+    context.life.workListeners.add(() => this.startHeld());
     const { settings } = context.peer;
     const rate = settings.messageRate;
     if (closedBy(settings) === undefined)
@@ -223,7 +235,24 @@ export class Queries {
       cohort = undefined;
       if (runtime.monotonicMs() <= nowMs + timeoutMs) this.answers.answer(asker, answer, bytesMax);
     };
+    if (!this.context.life.lacksMaps) return this.callResponders(query, reply, bytesMax);
+    while ((this.held.at(0)?.endMs ?? Infinity) < nowMs) this.held.shift();
+    this.held.push({ query, reply, bytesMax, endMs: nowMs + timeoutMs });
+    this.startHeld();
+  }
+
+  private callResponders(query: Query, reply: Held['reply'], bytesMax: number): void {
     for (const responder of this.responders) if (responder(query, reply, bytesMax)) return;
     reply(noHandler);
+  }
+
+  private startHeld(): void {
+    const { life, peer } = this.context;
+    if (life.lacksMaps && life.takesWork) return;
+    for (let one = this.held.shift(); one !== undefined; one = this.held.shift()) {
+      if (life.lacksMaps) one.reply(isClosing);
+      else if (one.endMs >= peer.runtime.monotonicMs())
+        this.callResponders(one.query, one.reply, one.bytesMax);
+    }
   }
 }

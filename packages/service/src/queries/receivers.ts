@@ -74,14 +74,17 @@ export class Receivers {
 
   private conditionOf({ claim: { address }, status }: MemberEntry): number {
     const { peer, neighbors, life } = this.context;
-    if (address === peer.selfId) return life.takesWork ? conditions.healthy : conditions.doubtful;
+    if (address === peer.selfId)
+      return life.takesWork && !life.lacksMaps ? conditions.healthy : conditions.doubtful;
+    const neighbor = neighbors.get(address);
     const isSuspect = status === 'suspect';
     // A killed member loses its connection well before it is suspected.
     const isLost =
-      neighbors.get(address)?.connection === undefined &&
+      neighbor?.connection === undefined &&
       (peer.settings.overlay === 'mesh' || this.links.hasHungUp(address, isSuspect));
     if (isLost) return conditions.disconnected;
-    return isSuspect ? conditions.doubtful : conditions.healthy;
+    const isStarting = neighbor !== undefined && this.context.starting.has(neighbor);
+    return isSuspect || isStarting ? conditions.doubtful : conditions.healthy;
   }
 
   private roleOf(tags: Tags): readonly MemberEntry[] {

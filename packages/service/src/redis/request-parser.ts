@@ -3,6 +3,7 @@
  * of words as people type it. So nothing can be nested. Parsing takes linear time and never throws.
  */
 
+import { isHttp } from '@hearsay/common/protocol/framing';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import { detached } from '../text-memory.js';
 import type { RedisLimits } from './limits.js';
@@ -33,8 +34,6 @@ const publishPattern = /^s?publish$/i;
 /** What a word takes in memory beside its bytes. */
 export const wordOverheadBytes = 24;
 
-/** A web page can make a browser send a request whose body has commands. */
-const httpPattern = /^(?:post\b|host:|[a-z]+ \S+ HTTP\/\d)/i;
 const wordPattern =
   /([^ \t\r"']*)(?:"((?:\\.|[^"\\])*)"|'((?:\\'|\\(?!')|[^'\\])*)')?(?:[ \t\r]+|$)/sy;
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
@@ -194,7 +193,7 @@ export class RequestParser {
     if (end < 0) return undefined;
     this.at = end + 1;
     const line = buffer.toString('latin1', at, end).replace(/^[ \t\r]+/, '');
-    if (httpPattern.test(line)) return { problem: 'it speaks HTTP', isForeign: true };
+    if (isHttp(line)) return { problem: 'it speaks HTTP', isForeign: true };
     return wordsIn(line) ?? { problem: 'unbalanced quotes in request' };
   }
 }

@@ -40,7 +40,8 @@ export class AbsentMembers {
     // Map entries never expire, so a lost peer counts for as long as the list keeps a dead one.
     const lost = this.lostWithin(peer.limits.formerMemberMs).map(([id]) => id);
     const known = [...members.all().map(({ address }) => address), ...lost];
-    if (known.length === 1 && present.size === 1) return neighbors.whyNotFirst() !== undefined;
+    if (known.length === 1 && present.size === 1)
+      return (neighbors.whyNotFirst() ?? neighbors.missingName()) !== undefined;
     // Once a peer has met its network, it no longer waits for contacts that are not running.
     const contacts = neighbors.contacts().filter((id) => neighbors.failureAt(id) !== 'refused');
     return members.withoutEnded([...contacts, ...known]).some((id) => !present.has(id));

@@ -16,7 +16,9 @@ test.each(cases)('one of $size clocks is off by $byMs ms $when, and is corrected
   const ports = numbered(1, size).map(Number);
   for (const port of ports) cluster.wait(1_000).start(port, ports.slice(0, port - 1));
   const ownersOf = (key: string) =>
-    ports.filter((port) => cluster.agent(port).useOwners().of(key, {})?.address === idAt(port));
+    ports.filter(
+      (port) => cluster.agent(port).useOwners().of(key, { tags: {} })?.address === idAt(port),
+    );
   const check = (unready: number[]) => {
     cluster.wait(5_000);
     expect(ports.filter((port) => cluster.agent(port).whyNotCaughtUp())).toEqual(unready);
@@ -72,7 +74,8 @@ test('a member whose clock is behind does not split a line into two sides with a
   cluster.wait(7_000);
   const ownersOf = (key: string) =>
     ports.filter(
-      (port) => cluster.agent(port).useOwners().of(key, { quorum: 3 })?.address === idAt(port),
+      (port) =>
+        cluster.agent(port).useOwners().of(key, { tags: {}, quorum: 3 })?.address === idAt(port),
     );
   expect(Math.max(...numbered(1, 30).map((key) => ownersOf(key).length))).toBe(1);
   expect(ports.filter((port) => cluster.agent(port).whyNotCaughtUp())).toEqual([3]);

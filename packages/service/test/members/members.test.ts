@@ -287,7 +287,7 @@ describe('peers without the agent', () => {
     const plain = cluster.script(9, 1, 'repair');
     cluster.publish(2, 'news', { topic: 'builds' });
     cluster.wait(60_000);
-    expect(plain.texts('Extensions').at(-1)).toBe('Extensions:repair,streams,agent');
+    expect(plain.texts('Extensions').at(-1)).toMatch(/^Extensions:repair,streams,agent,is\/\w+$/);
     expect(plain.texts().filter((text) => /^(Member|Query)/.test(text))).toEqual([]);
     // Its checksums would never agree with those of a list that has the broadcast.
     expect(plain.texts('Compare').at(-1)).toMatch(/:00000000(,00000000){15}$/);

@@ -14,7 +14,7 @@ test('changes of topics in logs and records choose no owner again, but a change 
   };
   announce({});
   const [owners, list] = [cluster.agent(1).useOwners(), cluster.memberListAt(1)];
-  owners.watch('key', {}, () => {});
+  owners.watch('key', { tags: {} }, () => {});
   const [choose, { revision }] = [vi.spyOn(owners, 'of'), list];
 
   cluster.agent(2).subscribe('news');

@@ -84,12 +84,13 @@ export class NodeFactory {
 
   /** @param lastMessageNumber of an earlier process at this place; 0 if it is unknown. */
   peer(runtime: Runtime, member: PeerMember, lastMessageNumber: number): ServicePeer {
-    return startPeer(...this.startOf(runtime, member, lastMessageNumber));
+    return asSameMember(startPeer(...this.startOf(runtime, member, lastMessageNumber)), member);
   }
 
   /** The assignment's peer without the service stands in for a classic program. */
   classicRelay(runtime: Runtime, member: PeerMember, lastMessageNumber: number): Peer {
-    return new Peer(preparePeer(...this.startOf(runtime, member, lastMessageNumber)));
+    const options = preparePeer(...this.startOf(runtime, member, lastMessageNumber));
+    return asSameMember(new Peer(options), member);
   }
 
   private startOf(
@@ -188,6 +189,16 @@ export class NodeFactory {
       let isGenuine: boolean | undefined;
       return signed && { ...signed, isGenuine: () => (isGenuine ??= signed.isGenuine()) };
     });
+}
+
+/**
+ * A plan restarts a peer with another contact, and mostly without a name. It is still no stranger,
+ * so the others recognize it as they would by its name.
+ */
+function asSameMember<P extends Peer>(peer: P, { name }: PeerMember): P {
+  const { formerMembers } = peer.neighbors.dialer;
+  formerMembers.own = { ...formerMembers.own, name };
+  return peer;
 }
 
 function startFactsOf({ index }: Pick<Member, 'index'>) {

@@ -123,6 +123,9 @@ function isReady({ instance, monitor }: PeerMember): boolean {
 function ownersOf(key: string, peers: readonly PeerMember[], quorum: number): PeerMember[] {
   return peers.filter((peer) => {
     if (!isReady(peer) || !serviceOf(peer.instance)?.members.list.isActive) return false;
-    return servicePeerOf(peer.instance).agent.useOwners().of(key, { quorum })?.address === peer.id;
+    return (
+      servicePeerOf(peer.instance).agent.useOwners().of(key, { tags: {}, quorum })?.address ===
+      peer.id
+    );
   });
 }

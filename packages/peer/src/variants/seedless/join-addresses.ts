@@ -6,7 +6,7 @@
 import { formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import { withDefaults } from '@hearsay/common/limits';
-import { type Contact, HostName } from '@hearsay/common/node/host-name';
+import { type Contact, formatContact, HostName } from '@hearsay/common/node/host-name';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../../context.js';
 import { SEEDLESS_LIMITS, type SeedlessLimits } from './limits.js';
@@ -31,6 +31,7 @@ export class JoinAddresses {
   private readonly lookupTimer: Timer;
   private readonly pending = new Set<HostName>();
   private needsPeers = true;
+  private hasNamedSelf = false;
 
   constructor(
     private readonly context: PeerContext,
@@ -56,11 +57,15 @@ export class JoinAddresses {
     return this.names.every(({ isAnswered }) => isAnswered);
   }
 
+  /** A name without an address may be misspelled, or its members may be yet to start. */
+  get missingName(): string | undefined {
+    if (this.hasNamedSelf) return undefined;
+    return this.names.find(({ addresses }) => addresses.length === 0)?.named.host;
+  }
+
   /** The list as the user gave it. */
   describe(): string[] {
-    return this.contacts.map((one) =>
-      'ip' in one ? formatAddress(one) : `${one.host}:${one.port}`,
-    );
+    return this.contacts.map(formatContact);
   }
 
   start(): void {
@@ -122,9 +127,10 @@ export class JoinAddresses {
     const { selfId, settings } = this.context;
     const { limits } = this;
     const all = new Set([...this.literalIds, ...this.idsByName.flat()]);
-    all.delete(selfId);
     // With `--advertise`, the peer also has the address on which it listens.
-    if (settings.advertise) all.delete(formatAddress({ ip: settings.host, port: settings.port }));
+    const listening =
+      settings.advertise && formatAddress({ ip: settings.host, port: settings.port });
+    for (const id of [selfId, listening ?? selfId]) if (all.delete(id)) this.hasNamedSelf = true;
     return [...all].slice(0, limits.peersPerListMax);
   }
 }

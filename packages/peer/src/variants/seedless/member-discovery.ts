@@ -71,7 +71,8 @@ export class MemberDiscovery implements Discovery {
   }
 
   get contacts() {
-    return { ids: [...this.fixedIds, ...this.members.ids], isAnswered: this.members.isAnswered };
+    const { ids, isAnswered, missingName } = this.members;
+    return { ids: [...this.fixedIds, ...ids], isAnswered, missingName };
   }
 
   get isJoining(): boolean {
@@ -133,8 +134,10 @@ export class MemberDiscovery implements Discovery {
     if (members.length === 0 || this.request !== undefined) return;
     const { random, self, runtime, limits } = this.context;
     this.askedAtMs = runtime.monotonicMs();
+    // A stranger at the address of a former member would name the peers of its own cluster.
+    const known = this.known.values().filter((id) => !this.events.mayBeStranger(id));
     const isFirst = members.every((id) => !this.known.has(id));
-    const [chosen] = random.shuffle(isFirst ? members : [...members, ...this.known]);
+    const [chosen] = random.shuffle(isFirst ? members : [...members, ...known]);
     const id = chosen as NodeId;
     const request = {
       to: addressOf(id),

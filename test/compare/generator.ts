@@ -23,7 +23,11 @@ export function generateProgram(rng: number): string {
   const hasFiles = app.usesMaps && w.chance(20);
   const findingOf = hasSeed ? () => [`seeds: ['127.0.0.1:${seedPort}'],`] : connections(w, app);
   const common = [
-    ...(w.chance(85) ? ["profile: 'lan',"] : hasSeed ? [] : ["overlay: 'mesh',"]),
+    ...(w.chance(85)
+      ? ["profile: 'lan',"]
+      : hasSeed
+        ? []
+        : ["profile: 'course',", "overlay: 'mesh',"]),
     ...(hasFiles ? ['dataDir,'] : []),
     'port,',
   ];

@@ -95,7 +95,7 @@ export class ServiceWriter {
       this.w.pick([
         "peer.on('member-join', ({ name }) => see(`${name} join`));",
         "peer.on('member-left', ({ name }) => see(`${name} leave`));",
-        "peer.watchOwner('report', (owner) => owner && see('an owner'));",
+        "peer.watchOwner('report', (owner) => owner && see('an owner'), { tags: {} });",
         `peer.validate('${topic}', () => 'accept');`,
         `peer.validate('${topic}', () => sleep(20).then(() => 'accept'));`,
       ]),

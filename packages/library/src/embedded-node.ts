@@ -1,7 +1,7 @@
 /**
  * What a seed and a peer inside another program share: their start and end, their log and their
- * warnings. They handle no signal, and never exit. They print only the
- * failures and losses that the program does not hear.
+ * warnings. They handle no signal, and never exit. They print only the failures and losses that
+ * the program does not hear.
  */
 import type { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';

@@ -70,8 +70,7 @@ interface NodeSettings {
    * Turns TLS on, and admits only nodes that share a secret with this one. `hearsay secret` prints
    * a new one. Give a list while you replace a secret, or use `secretFile`, which is read again
    * when it changes. The value `undefined` is an error, so that a missing environment variable
-   * cannot open the network. Default: none, so that the profile `lan` needs `ca` or `open` to leave
-   * loopback.
+   * cannot open the network. Default: none, so anyone who reaches the node can join.
    */
   secret: string | readonly string[];
   /** A file with such secrets. Default: none. The library does not read `HEARSAY_SECRET`. */

@@ -4,8 +4,8 @@
  * was cut in silence. A request goes directly to one member, whose responders see it as a query
  * without tags.
  *
- * Both wait while the peer lacks the maps. A closing peer starts neither.
- * It declines a request, and stays silent for a query.
+ * Both wait while the peer lacks the maps. A closing peer starts neither. It declines a request,
+ * and stays silent for a query.
  */
 
 import type { NodeId } from '@hearsay/common/address';

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { type Address, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
+import { type Address, isLoopbackIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
@@ -139,7 +139,9 @@ export async function ipToward({ ip, port }: Address): Promise<string | undefine
   try {
     socket.bind({ exclusive: true }, () => socket.connect(port, ip));
     await once(socket, 'connect');
-    return socketIp(socket.address().address);
+    const own = socketIp(socket.address().address);
+    // Deno connects no UDP socket, and so knows no route.
+    return isWildcardIp(own) ? undefined : own;
   } catch {
     return undefined;
   } finally {

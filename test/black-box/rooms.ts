@@ -51,7 +51,7 @@ export class Rooms {
 
   /** The client has one subscription, so the confirmations end with the counts 1 and 0. */
   private addClient(id: number, selector: string): () => void {
-    const { hostname, port } = new URL(this.peer.redisUrl as string);
+    const { hostname, port, password } = new URL(this.peer.redisUrl as string);
     const socket = connect(Number(port), hostname);
     const send = (verb: string) =>
       socket.write(`${selector in patterns ? 'P' : ''}${verb} ${selector}\r\n`);
@@ -69,6 +69,7 @@ export class Rooms {
     // A peer tells a Redis client of a gap by closing or resetting its connection.
     for (const source of [lines, socket]) source.on('error', () => socket.destroy());
     socket.on('close', () => this.note({ is: 'disconnected', id }));
+    socket.write(`AUTH ${password}\r\n`);
     send('SUBSCRIBE');
     return () => send('UNSUBSCRIBE');
   }

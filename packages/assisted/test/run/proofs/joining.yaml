@@ -44,6 +44,8 @@
   network: { seeds: 5, peers: 2, guest-seeds: true }
   steps:
     - start: peers
+    # A peer whose log is not read yet would be judged by its dials.
+    - wait: 2s
     - expect: takes-the-union
       pass: the union of peer \d has peers that only one seed listed, from each seed
     - expect: lists-logged

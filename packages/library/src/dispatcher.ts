@@ -254,16 +254,14 @@ export class Dispatcher implements QueueHost {
   /** Names the messages that the program has not finished. */
   get unfinished(): string[] {
     const { handlers, queue } = this;
-    const counts = {
-      'of a loop': queue.hasReaders ? queue.length : 0,
-      'that came before the maps': sumOf(this.held, (task) =>
-        typeof task === 'function' ? 0 : task.run.messages.length,
-      ),
-    };
-    const texts = Object.entries(counts).flatMap(([what, count]) =>
-      count > 0 ? `${pluralize(count, 'message')} ${what}` : [],
+    const texts = [...handlers.unfinished];
+    if (queue.hasReaders && queue.length > 0)
+      texts.push(`${pluralize(queue.length, 'message')} of a loop`);
+    const heldCount = sumOf(this.held, (task) =>
+      typeof task === 'function' ? 0 : task.run.messages.length,
     );
-    return [...handlers.unfinished, ...texts];
+    if (heldCount > 0) texts.push(`${pluralize(heldCount, 'message')} that came before the maps`);
+    return texts;
   }
 
   // The queues

@@ -111,7 +111,7 @@ async function runStage(
   const folder = join(run.folder, id);
   let { tester, finding, mayBeDelay } = await playStage(stage, run, programs, 0);
   // A reply that the machine has delayed is a real miss, which the program must count.
-  if (mayBeDelay && tester.clock.delayMs > tester.shortestMs / 2) {
+  if (mayBeDelay && (tester.isCloseCall || tester.clock.delayMs > tester.shortestMs / 2)) {
     ({ tester, finding, mayBeDelay } = await playStage(stage, run, programs, repetitionSlackMs));
     if (mayBeDelay && tester.clock.lagMs > tester.shortestMs)
       throw new MachineFault('the machine was too busy: end other programs, and try again', [

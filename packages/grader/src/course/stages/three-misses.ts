@@ -26,6 +26,8 @@ export default async function (t: Tester): Promise<void> {
     t.never(
       () => staying.has(one) && (reportOf(one) ?? checkOf(one) ?? one.hangUp),
       `${one.name} has never missed three in a row`,
+      // After an unanswered request, Nagle's algorithm can hold the next one for a whole interval.
+      { isCloseCall: true },
     );
     return () => asked > 6 && asked % 3 === 0;
   };

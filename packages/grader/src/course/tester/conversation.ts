@@ -26,6 +26,8 @@ export abstract class Conversation {
   progressMs = 0;
   /** A wait that outlasts its stage shows a forgotten `await`. */
   waitCount = 0;
+  /** Whether the stage has failed at a check that a delay in the kernel can decide. */
+  isCloseCall = false;
   /** Each throws if the stage has to end. They run during every wait, and at the end. */
   protected guards: (() => void)[] = [];
 
@@ -58,11 +60,13 @@ export abstract class Conversation {
   }
 
   /** Fails the stage as soon as `find` returns a line, from now until the program is stopped. */
-  never(find: () => Entry | Falsy, saw: string, { isCertain = false } = {}): void {
+  never(find: () => Entry | Falsy, saw: string, { isCertain = false, isCloseCall = false } = {}) {
     const { demand } = this;
     this.guards.push(() => {
       const found = find();
-      if (found) throw new StageFailure(saw, demand, found, isCertain);
+      if (!found) return;
+      this.isCloseCall ||= isCloseCall;
+      throw new StageFailure(saw, demand, found, isCertain);
     });
   }
 

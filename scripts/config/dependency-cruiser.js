@@ -12,7 +12,7 @@ export const layers = {
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
     'limits text-memory wire * link members queries topic-lists delivery streams ' +
-    'publishing maps handover service agent control redis handlers cli',
+    'flow publishing maps handover service agent control redis handlers cli',
   'service/src/wire': 'field-checks *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +

@@ -5,6 +5,7 @@ import { selectorProblem, tagsProblem } from '@hearsay/common/options/profile';
 import type { Result } from '@hearsay/common/result';
 import { ControlError } from '@hearsay/service/cli/control-client';
 import { SERVICE_LIMITS } from '@hearsay/service/limits';
+import type { Reader } from '@hearsay/service/memory/reader';
 import type * as agent from '@hearsay/service/types';
 import { Scope } from './async-context.js';
 import type { Environment } from './environment.js';
@@ -75,16 +76,20 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
 }
 
 /** The control socket does not pass `waitsForTurn` on, so only an embedded peer waits. */
-export function readPublishOptions(given: api.PublishOptions, defer: Environment['defer']) {
+export function readPublishOptions(
+  given: api.PublishOptions,
+  defer: Environment['defer'],
+  caller?: Reader,
+) {
   // `texts.map(peer.publish, peer)` passes an index.
-  if (typeof given === 'number') return { waitsForTurn: true };
+  if (typeof given === 'number') return { waitsForTurn: true, caller };
   checkNames(given, publishNames);
   const { topic, receipts, timeout, onProgress } = given;
   if (receipts !== undefined && typeof receipts !== 'boolean')
     throw invalidOption('receipts', receipts, 'Use true or false.');
   const report = onProgress === undefined ? undefined : deferred('onProgress', onProgress, defer);
   const timeoutMs = timeout === undefined ? undefined : msOf(timeout);
-  return { topic, receipts, timeoutMs, onProgress: report, waitsForTurn: true };
+  return { topic, receipts, timeoutMs, onProgress: report, waitsForTurn: true, caller };
 }
 
 export function readAskOptions(

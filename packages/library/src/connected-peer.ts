@@ -7,7 +7,7 @@ import { realTime } from '@hearsay/runtime/system/real-time';
 import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
 import { type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
-import { lossText } from '@hearsay/service/handover/loss-text';
+import { lossText, unfinishedText } from '@hearsay/service/handover/loss-text';
 import type { AgentEvent } from '@hearsay/service/types';
 import {
   abortable,
@@ -102,9 +102,12 @@ export class PeerClient
   }
 
   async leave(): Promise<void> {
-    const warn = (lost: api.Loss) =>
-      this.emit('warning', lossText(lost), { code: 'HANDOVER_FAILED' });
-    await settled(this.#client.leave(warn));
+    if (this.#client.handlerRun !== undefined) return settled(this.#client.beginToLeave());
+    const left = this.#client.leave(({ lost, unfinished }) => {
+      if (lost) this.emit('warning', lossText(lost), { code: 'HANDOVER_FAILED' });
+      if (unfinished) this.#warn(unfinishedText(unfinished), { code: 'HANDLERS_BEHIND' });
+    });
+    await settled(left);
     await this.#ended;
   }
 

@@ -8,18 +8,18 @@
 import type { EventEmitter } from 'node:events';
 import { sumOf } from '@hearsay/common/averages';
 import { quote } from '@hearsay/common/control-characters';
-import type { Timers } from '@hearsay/common/node/timers';
 import type { ServiceBehavior } from '@hearsay/common/options/service-options';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Agent } from '@hearsay/service/agent';
 import { isAutomaticGossip, type Run, type Subscription } from '@hearsay/service/delivery/sink';
+import type { Readers } from '@hearsay/service/flow/readers';
 import type { Lane } from '@hearsay/service/link/windows';
-import { Unread } from '@hearsay/service/memory/unread';
-import { Backpressure } from './backpressure.js';
 import type { Environment } from './environment.js';
 import type { Inbox, Received, Sequel, Task } from './inbox.js';
-import { MessageQueue, type QueueHost, usualQueueSize } from './message-queue.js';
+import { LateReaders } from './late-readers.js';
+import { MessageQueue, type QueueHost, type Unclaimed } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
+import { RunningCalls } from './running-calls.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 
@@ -28,14 +28,6 @@ const backlogBytesMax = 8_000_000;
 /** The neighbors go on when the backlog has shrunk to this size. */
 const resumeBytes = backlogBytesMax / 2;
 const messageOverheadBytes = 1_000;
-/** While the inbox waits for a reader, it looks this often whether that reader still keeps up. */
-const roomCheckMs = 100;
-
-/**
- * A closing peer waits this long for a loop to ask for its next message. Unlike a handler, a loop
- * does not show whether it awaits `close`, or has been abandoned.
- */
-const loopPatienceMs = 2_000;
 
 const noHandlers: Handler[] = [];
 
@@ -49,11 +41,14 @@ interface Waiting extends Received {
   revision: number;
   /** The subscriptions that matched the run when it arrived. */
   readonly owed: readonly Subscription[];
+  /** The message has waited in the queue of the loops, and now goes to its other readers. */
+  readonly isLate: boolean;
 }
 
 export interface DispatcherHost {
   readonly peer: EventEmitter & { readonly closed: boolean; readonly address: string };
   readonly queueSize: number | undefined;
+  readonly echo: boolean;
   readonly behavior: ServiceBehavior;
   readonly failed: FailureListener;
   notify(task: Task): void;
@@ -63,10 +58,8 @@ export interface DispatcherHost {
 }
 
 export class Dispatcher implements QueueHost {
-  /** `start` sets these three. */
-  private agent!: Agent;
-  unread!: Unread;
-  backpressure!: Backpressure;
+  readonly readers: Readers;
+  readonly queueSize: number | undefined;
   readonly validators = new Map<string, api.Validator>();
   readonly handlers: TopicHandlers;
   /** The queue of the loops. */
@@ -74,6 +67,9 @@ export class Dispatcher implements QueueHost {
   readonly lossMemory = { bytes: 0 };
   queuedCount = 0;
   droppedCount = 0;
+  private readonly loopCalls: RunningCalls;
+  private readonly listenerCalls: RunningCalls;
+  private readonly lateReaders: LateReaders;
   private readonly backlogBytes = { messages: 0, maps: 0 };
   private readonly isBusy = { messages: false, maps: false };
   private readonly held: Task[] = [];
@@ -82,23 +78,29 @@ export class Dispatcher implements QueueHost {
   constructor(
     readonly environment: Environment,
     readonly inbox: Inbox,
+    private readonly agent: Agent,
     private readonly host: DispatcherHost,
   ) {
-    const newQueue = () => new MessageQueue(host.queueSize, this);
-    this.queue = newQueue();
-    this.handlers = new TopicHandlers(host.peer, newQueue, (topic, error) =>
+    const { peer, echo } = host;
+    const terms = { keys: () => agent.table.programKeys, echo };
+    this.readers = agent.flow.readers;
+    this.queueSize = host.queueSize;
+    this.queue = new MessageQueue(this, terms);
+    this.queue.items.isWaitedFor = false;
+    this.loopCalls = new RunningCalls(peer, () => this.queue.items);
+    const listeners = this.readers.create(terms);
+    this.listenerCalls = new RunningCalls(peer, () => listeners);
+    this.lateReaders = new LateReaders(this.queue, inbox, {
+      hasListener: () => peer.listenerCount('message') > 0,
+      claim: (message, unclaimed) => this.claim(message, unclaimed),
+    });
+    this.handlers = new TopicHandlers(peer, this, echo, (topic, error) =>
       host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
-    inbox.onMessage = (received) => this.handle(received as Waiting);
-  }
-
-  start(agent: Agent, timers: Timers): void {
-    this.agent = agent;
-    this.unread = new Unread(agent.memory, timers);
-    this.backpressure = new Backpressure(agent, this.environment, timers);
-    // A program that asks for longer queues wants them to be limited only by the budget.
-    if ((this.host.queueSize ?? 0) > usualQueueSize) this.unread.share.bytesMax = Infinity;
     this.handlers.share = agent.memory.shares.subscriptions;
+    inbox.onMessage = (received) => this.handle(received as Waiting);
+    // A program that chooses the size of its queues wants only the budget to limit them further.
+    if (host.queueSize !== undefined) agent.memory.shares.unread.bytesMax = Infinity;
     agent.life.workListeners.add(() => {
       for (const task of this.held.splice(0)) this.schedule(task);
     });
@@ -108,7 +110,7 @@ export class Dispatcher implements QueueHost {
   readonly receive = (run: Run): void => {
     const { host, inbox } = this;
     const { messages, origin, topic = '' } = run;
-    if (host.peer.closed || !this.agent.life.takesWork) return;
+    if (!this.agent.life.takesMessages) return;
     // Repair can also bring what this address has published before a restart.
     if (origin === 'member' && messages[0]?.author === host.peer.address) return;
     if (isAutomaticGossip(run) && this.isService) return;
@@ -127,6 +129,7 @@ export class Dispatcher implements QueueHost {
       handlers: noHandlers,
       revision: -1,
       owed: run.owed,
+      isLate: false,
     };
     this.addBacklog(bytes, 'messages');
     this.schedule(waiting);
@@ -157,19 +160,18 @@ export class Dispatcher implements QueueHost {
     const isBusy = this.backlogBytes[lane] > (wasBusy ? resumeBytes : backlogBytesMax);
     if (isBusy === wasBusy) return;
     this.isBusy[lane] = isBusy;
-    this.agent.setBusy(isBusy, lane);
+    this.agent.flow.setBusy(isBusy, lane);
   }
 
   /** Whether a result would have to wait for many messages, or for more than readers can take. */
   holdsUp(isOfMaps: boolean): boolean {
     if (this.isBusy.maps || (this.isBusy.messages && !isOfMaps)) return true;
-    const { queue, inbox } = this;
-    if (!queue.hasReaders && this.handlers.queues.size === 0) return false;
+    const { queue, inbox, queueSize } = this;
     // The inbox would wait for a reader that itself may wait for the result.
-    if (this.backlogBytes.messages >= this.unread.share.room) return true;
+    if (queueSize === undefined) return false;
     if (queue.hasReaders && inbox.size >= queue.room) return true;
     // The queues of the handlers count as one, since there may be thousands.
-    const room = (this.host.queueSize ?? usualQueueSize) - (this.queuedCount - queue.length);
+    const room = queueSize - (this.queuedCount - queue.length);
     return this.handlers.queues.size > 0 && inbox.size >= room;
   }
 
@@ -178,6 +180,7 @@ export class Dispatcher implements QueueHost {
     const { run, next, wasValidated } = waiting;
     const message = run.messages[next - 1] as api.Message;
     if (next === run.messages.length) this.addBacklog(-waiting.bytes, 'messages');
+    if (this.isBusy.messages) this.agent.flow.program.progressed();
     const mayJudge = this.validators.size > 0 && !wasValidated;
     const validator = mayJudge ? this.validators.get(run.topic ?? '') : undefined;
     if (validator === undefined) return this.deliver(message, waiting);
@@ -208,35 +211,69 @@ export class Dispatcher implements QueueHost {
     const { queue, host } = this;
     const handlers = this.handlersOf(waiting);
     // A program that only listens for events needs no queue.
-    const isQueued =
-      queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
-    if (isQueued && !queue.hasReaders && host.peer.closed && waiting.owed.some(this.isHandled))
-      host.leftUnhandled();
-    let isReaderAtWork = isQueued && queue.push(message);
+    const isUnclaimed = !queue.hasReaders && handlers.length === 0 && !this.hasListener;
+    const isQueued = isUnclaimed || (queue.hasReaders && !waiting.isLate);
+    if (isUnclaimed && host.peer.closed && waiting.owed.some(this.isHandled)) host.leftUnhandled();
+    const { wasValidated, run } = waiting;
+    const unclaimed = isUnclaimed ? { begunSerial: run.begunSerial, wasValidated } : undefined;
+    let isReaderAtWork = isQueued && queue.push(message, unclaimed);
     for (let at = 0; at < handlers.length; at += 1) {
       const handler = handlers[at] as Handler;
       // An earlier handler of the same message may have ended this one.
       if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
     }
     const listenerCount = host.peer.listenerCount('message');
-    if (host.queueSize === undefined && this.backpressure.isDue) {
-      const mustWait = listenerCount === 0 && this.areAllBehind(handlers, isQueued);
-      this.backpressure.add(message.receivedFrom, mustWait);
-    }
-    if (!this.unread.makeRoom()) this.inbox.pause = Promise.all([this.inbox.pause, this.room()]);
-    if (listenerCount > 0) host.peer.emit('message', message);
+    if (listenerCount > 0) this.emit(message);
     // A program that waits with `once` needs its turn.
     const isAwaited = listenerCount > 0 && host.peer.listenerCount('message') !== listenerCount;
     if (isAwaited || host.behavior.yieldsAfterEachMessage) return 'waits';
     return isReaderAtWork ? 'reads' : 'follows';
   }
 
-  /** Whether each reader of the last message has earlier ones to read. */
-  private areAllBehind(handlers: readonly Handler[], isQueued: boolean): boolean {
-    const isBehind = (queue: MessageQueue | undefined) => queue?.hasReaders && queue.length > 1;
-    return (
-      (!isQueued || isBehind(this.queue) === true) && handlers.every(({ queue }) => isBehind(queue))
-    );
+  private get hasListener(): boolean {
+    return this.host.peer.listenerCount('message') > 0;
+  }
+
+  /** Unlike the emitter's own method, this follows the promises of the listeners. */
+  private emit(message: api.Message): void {
+    const { peer } = this.host;
+    for (const listener of peer.rawListeners('message'))
+      this.listenerCalls.run((one) => listener.call(peer, one), message, undefined, rethrow);
+  }
+
+  // New readers
+
+  loop(): AsyncIterator<api.Message> {
+    return this.queue.read(this.loopCalls.newLoop());
+  }
+
+  listenerAdded(): void {
+    this.lateReaders.added('listener');
+  }
+
+  /** A handler shares the earlier messages only of a subscription that has no handler. */
+  handlerAdded(selector: api.TopicSelector): void {
+    const { table } = this.agent;
+    const isPlain = (one: Subscription) => table.isOfProgram(one) && one.detail === undefined;
+    if (typeof selector !== 'string' || table.live.matching(selector).some(isPlain))
+      this.lateReaders.added('handler');
+  }
+
+  private claim(message: api.Message, { begunSerial, wasValidated }: Unclaimed) {
+    const { topic } = message;
+    const unmatched = { owed: [], revision: -1 };
+    const run: Run = { topic, messages: [message], origin: 'member', begunSerial, ...unmatched };
+    const waiting = {
+      run,
+      next: 1,
+      bytes: 0,
+      wasValidated,
+      handlers: noHandlers,
+      isLate: true,
+      ...unmatched,
+    };
+    const isOwed = this.hasListener || this.handlersOf(waiting).length > 0;
+    return isOwed ? () => this.handle(waiting) : undefined;
   }
 
   private readonly isHandled = (one: Subscription): boolean =>
@@ -247,16 +284,26 @@ export class Dispatcher implements QueueHost {
   /** Whether the program has messages in hand. */
   get isRunning(): boolean {
     const hasBacklog = this.backlogBytes.messages > 0 && this.inbox.size + this.held.length > 0;
-    if (hasBacklog || this.handlers.isRunning) return true;
-    return this.queue.isInUseSince(this.environment.monotonicMs() - loopPatienceMs);
+    const callCount = this.loopCalls.awaitedCount + this.listenerCalls.awaitedCount;
+    return hasBacklog || callCount > 0 || this.handlers.isRunning || this.lateReaders.isRunning;
+  }
+
+  get readsMessages(): boolean {
+    const { table } = this.agent;
+    const hasHandler = () => table.live.lists.some((all) => all.some(this.isHandled));
+    return this.queue.hasReaders || this.hasListener || hasHandler();
   }
 
   /** Names the messages that the program has not finished. */
   get unfinished(): string[] {
     const { handlers, queue } = this;
     const texts = [...handlers.unfinished];
-    if (queue.hasReaders && queue.length > 0)
-      texts.push(`${pluralize(queue.length, 'message')} of a loop`);
+    const counts = {
+      loop: this.loopCalls.awaitedCount + (queue.hasReaders ? queue.length : 0),
+      listener: this.listenerCalls.awaitedCount,
+    };
+    for (const [reader, count] of Object.entries(counts))
+      if (count > 0) texts.push(`${pluralize(count, 'message')} of a ${reader}`);
     const heldCount = sumOf(this.held, (task) =>
       typeof task === 'function' ? 0 : task.run.messages.length,
     );
@@ -264,19 +311,17 @@ export class Dispatcher implements QueueHost {
     return texts;
   }
 
-  // The queues
-
-  /** Meanwhile the inbox fills, which holds the neighbors back. A closed peer has none. */
-  private async room(): Promise<void> {
-    const { unread, environment, host } = this;
-    while (!host.peer.closed && !unread.makeRoom())
-      await environment.waitUntil(unread.hasRoom, roomCheckMs);
+  end(): void {
+    for (const queue of [this.queue, ...this.handlers.queues]) queue.end();
   }
+
+  // The queues
 
   takeFor(queue: MessageQueue): api.Message | undefined {
     const waiting = this.inbox.read(this.isOnlyFor, queue) as Waiting | undefined;
     if (waiting === undefined) return undefined;
     const { run, next, bytes } = waiting;
+    if (this.isBusy.messages) this.agent.flow.program.progressed();
     if (next === run.messages.length) this.addBacklog(-bytes, 'messages');
     return run.messages[next - 1];
   }
@@ -292,4 +337,9 @@ export class Dispatcher implements QueueHost {
   gap(gap: api.Gap): void {
     this.host.gap(gap);
   }
+}
+
+/** A listener's exception is uncaught, and its rejection unhandled, as with any emitter. */
+function rethrow(error: unknown): never {
+  throw error;
 }

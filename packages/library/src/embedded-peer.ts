@@ -55,7 +55,7 @@ import { ProgramResponder } from './program-responder.js';
 import { RunningCalls } from './running-calls.js';
 import { sendAtExit } from './send-at-exit.js';
 import { type MapCall, SharedMap } from './shared-map.js';
-import type { Handler, TopicHandlers } from './topic-handlers.js';
+import type { Handler } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
@@ -74,8 +74,8 @@ const aloneWarning =
 export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
   redisUrl: string | undefined;
   readonly #values: EmbeddedPeerValues;
-  readonly #dispatcher: Dispatcher;
-  readonly #handlers: TopicHandlers;
+  /** This is missing only if the start has failed, and then the program can make no call. */
+  #dispatcher!: Dispatcher;
   readonly #calls: Calls;
   readonly #monitor = new PeerMonitor();
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
@@ -102,20 +102,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   private constructor(environment: Environment, options: api.PeerOptions) {
     super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
-    this.#dispatcher = new Dispatcher(environment, this.inbox, {
-      peer: this as EventEmitter & this,
-      queueSize: this.#values.queueSize,
-      behavior: behaviorOf(this.#values),
-      failed: this.#failed,
-      notify: this.notify.bind(this),
-      gap: (gap) => {
-        this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
-        this.#emitGap(gap);
-      },
-      leftUnhandled: () => this.#warnOfRemoval('it has not got all messages that had arrived'),
+    this.#calls = new Calls(environment, this.inbox, {
+      holdsUp: (isOfMaps) => this.#dispatcher.holdsUp(isOfMaps),
     });
-    this.#handlers = this.#dispatcher.handlers;
-    this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
     this.#responder = new ProgramResponder(this, environment, this.notify.bind(this), this.#failed);
   }
 
@@ -127,7 +116,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const onValue = yields ? undefined : this.#warnIfAlone;
     const published = this.#calls.start<api.PublishResult>(
       (done) => {
-        const options = readPublishOptions(given, this.inbox.add);
+        const options = readPublishOptions(given, this.inbox.add, RunningCalls.reader);
         if (!this.#isServing) throw errorOf(closedError('publish()'));
         this.node.agent.publish(content, options, done);
       },
@@ -201,10 +190,15 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       return void orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
     const { limits, concurrency } = readHandlerOptions(topic, options);
     // The subscription has its own copy of the name, which keeps no text of the caller alive.
-    const handler = this.#handlers.create(() => subscription.selector, given, concurrency);
+    const handler = this.#dispatcher.handlers.create(
+      () => subscription.selector,
+      given,
+      concurrency,
+    );
     const result = agent.subscribeSink(topic, agent.table.program, handler, limits);
-    if (!result.ok) this.#handlers.end(handler);
+    if (!result.ok) this.#dispatcher.handlers.end(handler);
     const subscription: Subscription = orThrow(result);
+    this.#dispatcher.handlerAdded(topic);
     return () => {
       agent.table.end(subscription);
       this.#removeHandler(handler);
@@ -217,7 +211,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #removeHandler(handler: Handler): void {
-    const count = this.#handlers.end(handler);
+    const count = this.#dispatcher.handlers.end(handler);
     if (count > 0) this.#warnOfRemoval(`its queue of ${pluralize(count, 'message')} is discarded`);
   }
 
@@ -397,7 +391,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   // Events
 
   [Symbol.asyncIterator](): AsyncIterator<api.Message> {
-    return this.#dispatcher.queue.read();
+    return this.#dispatcher.loop();
   }
 
   get droppedMessages(): number {
@@ -407,14 +401,32 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   protected override listenerAdded(event: string): void {
     super.listenerAdded(event);
     if (event.startsWith('member-') && !this.closed) this.node.agent.watchMembers();
+    if (event === 'message' && this.#isServing) this.#dispatcher.listenerAdded();
   }
 
-  #listen({ agent, context }: ServicePeer): void {
-    const { receive } = this.#dispatcher;
-    this.#dispatcher.start(agent, context.timers);
+  #listen({ agent }: ServicePeer): void {
+    const { queueSize, echo } = this.#values;
+    const dispatcher = new Dispatcher(this.environment, this.inbox, agent, {
+      peer: this as EventEmitter & this,
+      queueSize,
+      echo,
+      behavior: behaviorOf(this.#values),
+      failed: this.#failed,
+      notify: this.notify.bind(this),
+      gap: (gap) => {
+        this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
+        this.#emitGap(gap);
+      },
+      leftUnhandled: () => this.#warnOfRemoval('it has not got all messages that had arrived'),
+    });
+    this.#dispatcher = dispatcher;
     agent.respond(this.#responder.accept);
-    agent.life.work.add({ isRunning: () => this.#hasWork, end: () => this.#stopServing() });
-    agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
+    agent.life.work.add({
+      isRunning: () => this.#hasWork,
+      readsMessages: () => this.#readsMessages,
+      end: () => this.#stopServing(),
+    });
+    agent.listen((event) => this.#handleEvent(event), { echo, receive: dispatcher.receive });
   }
 
   #handleEvent(event: AgentEvent): void {
@@ -514,28 +526,33 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   async #close(given: api.HandoverOptions | undefined): Promise<api.Loss | undefined> {
     // As a listener, `close` gets the name of a signal or an event.
     if (isObject(given) && 'timeout' in given) this.#closeTimeoutMs ??= readHandoverTimeout(given);
-    if (!this.#hasWork) this.#isServing = false;
+    if (!this.#hasWork && !this.#readsMessages) this.#isServing = false;
     await super.close();
     return this.#loss;
   }
 
   get #hasWork(): boolean {
     if (!this.#isServing || !this.isRunning) return false;
-    return this.#responder.isRunning || this.#dispatcher.isRunning;
+    return this.#responder.isRunning || this.#dispatcher?.isRunning === true;
+  }
+
+  get #readsMessages(): boolean {
+    return this.#isServing && this.isRunning && this.#dispatcher?.readsMessages === true;
   }
 
   /** This runs inside the node, between the work in hand and the handover. */
-  #stopServing(): void {
+  #stopServing(): string[] {
     this.#isServing = false;
     this.node.agent.refuseWaiting(closedError('publish()'));
     const count = this.#responder.unfinishedCount;
     const requests = count > 0 ? [pluralize(count, 'request')] : [];
-    const unfinished = [...requests, ...this.#dispatcher.unfinished];
-    if (unfinished.length === 0) return;
+    const unfinished = [...requests, ...(this.#dispatcher?.unfinished ?? [])];
+    if (unfinished.length === 0) return unfinished;
     const problem = `this peer closes before its program has finished ${unfinished.join(', ')}`;
     const effect = 'That work goes on while the process runs, but can no longer use the peer';
     const text = `${problem}. ${effect}: make it quicker, or raise --close-timeout`;
     this.warn(text, 'HANDLERS_BEHIND', { isAboutClosing: true });
+    return unfinished;
   }
 
   protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
@@ -569,7 +586,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected override onClosed(): void {
-    for (const queue of [this.#dispatcher.queue, ...this.#handlers.queues]) queue.end();
+    this.#dispatcher?.end();
     this.#calls.failAll({ ...closedError(), unconfirmed: true });
   }
 }

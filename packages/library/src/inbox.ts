@@ -56,6 +56,8 @@ export class Inbox {
   isBehind = false;
   /** This gets the message before `next`. */
   onMessage: (received: Received) => Sequel = () => 'follows';
+  /** While this gives results, it goes ahead of the callbacks. One of them must be waiting. */
+  prelude: (() => Sequel | undefined) | undefined;
   /** A callback can set this, so that the next one waits for it. */
   pause: Promise<unknown> | undefined;
 
@@ -95,7 +97,7 @@ export class Inbox {
   read<Reader>(isOnlyFor: (received: Received, reader: Reader) => boolean, reader: Reader) {
     const task = this.callbacks.at(0);
     if (this.sequel !== 'reads' || typeof task !== 'object' || this.isMapNext) return undefined;
-    if (!isOnlyFor(task, reader)) return undefined;
+    if (this.prelude !== undefined || !isOnlyFor(task, reader)) return undefined;
     this.takeNext();
     if (!this.hasTime()) this.sequel = 'waits';
     return task;
@@ -144,6 +146,8 @@ export class Inbox {
   }
 
   private readonly runFirst = (): Sequel => {
+    const early = this.prelude?.();
+    if (early !== undefined) return early;
     const task = this.takeNext();
     if (typeof task === 'object') return this.onMessage(task);
     task();

@@ -1,25 +1,20 @@
 /**
- * The messages that wait for a loop or a handler. If the queue is full, the oldest is dropped.
- * Unless the program has chosen a size, only memory limits a queue that has a reader.
+ * The messages that wait for a loop or a handler. The peer's `Flow` slows their publishers down.
+ * A queue drops its oldest message only at the size that the program has chosen, or if the memory
+ * is full while no reader makes progress.
  */
 import type { Gap, Message } from '@hearsay/common/api';
-import { Fifo } from '@hearsay/common/fifo';
-import type { Content, Unread } from '@hearsay/service/memory/unread';
+import type { Readers } from '@hearsay/service/flow/readers';
+import type { Entry, Reader, ReaderTerms } from '@hearsay/service/memory/reader';
 import { inOwnContext } from './async-context.js';
-import type { Backpressure } from './backpressure.js';
 import type { Environment } from './environment.js';
 import type { Inbox } from './inbox.js';
 import { Losses, type LossMemory } from './losses.js';
+import type { LoopSteps } from './running-calls.js';
 
-/** The size of a queue without a reader. A reader that lags further is tested for its speed. */
-export const usualQueueSize = 1_024;
 /** If the queue is full, the readers get the time to read a batch before anything is dropped. */
 const batchMax = 512;
 const msPerMessage = 0.5;
-/** If memory is short, the senders wait for readers that take one such step in each second. */
-const step = { messages: 32, bytes: 524_288 };
-/** This stands for the progress of readers that have emptied their queue. */
-const idle = -1;
 /** A program may never iterate, so even a long queue keeps only this much data without a loop. */
 const unclaimedDataBytesMax = 268_435_456;
 
@@ -27,8 +22,8 @@ const unclaimedDataBytesMax = 268_435_456;
 export interface QueueHost {
   readonly inbox: Inbox;
   readonly environment: Environment;
-  readonly unread: Unread;
-  readonly backpressure: Backpressure;
+  readonly readers: Readers;
+  readonly queueSize: number | undefined;
   readonly lossMemory: LossMemory;
   queuedCount: number;
   droppedCount: number;
@@ -37,35 +32,39 @@ export interface QueueHost {
   gap(gap: Gap): void;
 }
 
-interface Queued {
+/** What a handler or a listener that comes later must know about a message. */
+export interface Unclaimed {
+  readonly begunSerial: number;
+  readonly wasValidated: boolean;
+}
+
+export interface Queued {
   readonly message: Message;
-  readonly content: Content;
+  /** This is set while the program has had no reader of any kind for the message. */
+  unclaimed: Unclaimed | undefined;
 }
 
 export class MessageQueue {
-  private readonly items = new Fifo<Queued>();
-  private readonly waitingReaders: (() => void)[] = [];
-  private readonly readers = new Set<object>();
+  readonly items: Reader<Queued>;
+  /** While this is set, the loops wait, since a new handler or listener gets the messages first. */
+  private isClaimed = false;
+  private readonly waitingLoops: (() => void)[] = [];
+  private readonly loops = new Set<object>();
   private hasEnded = false;
-  /** The readers have not kept up, and have not emptied the queue since. */
-  private isSlow = false;
+  /** The readers have not kept up with the chosen size, and have not emptied the queue since. */
+  private isBehind = false;
   private losses: Losses | undefined;
-  /** The part of their next step that the readers have taken, and when the step is due. */
-  private progress = idle;
-  private dueTick = 0;
-  /** When a loop last got a message. */
-  private handedMs = Number.NEGATIVE_INFINITY;
-  private readonly sizeMax: number;
 
   constructor(
-    private readonly chosenSize: number | undefined,
     private readonly host: QueueHost,
+    terms: Pick<ReaderTerms, 'keys' | 'echo'>,
   ) {
-    this.sizeMax = chosenSize ?? usualQueueSize;
+    const hasOwnSize = host.queueSize !== undefined;
+    this.items = host.readers.create({ ...terms, hasOwnSize, dropOldest: () => this.dropOldest() });
   }
 
   get hasReaders(): boolean {
-    return this.readers.size > 0;
+    return this.items.isWaitedFor;
   }
 
   get length(): number {
@@ -73,78 +72,63 @@ export class MessageQueue {
   }
 
   get room(): number {
-    return this.sizeMax - this.items.length;
-  }
-
-  get keepsUp(): boolean {
-    const { unread, backpressure } = this.host;
-    const isWaitedFor = !this.isSlow || backpressure.isHarmless;
-    return this.hasReaders && isWaitedFor && !unread.isOverdue(this.dueTick);
-  }
-
-  /** Whether a loop works on a message that it has got after this time. */
-  isInUseSince(sinceMs: number): boolean {
-    return this.readers.size > this.waitingReaders.length && this.handedMs > sinceMs;
+    return (this.host.queueSize ?? Infinity) - this.items.length;
   }
 
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
-  push(message: Message): boolean {
-    const { host } = this;
-    const { unread, inbox } = host;
-    if (this.room <= 0 && (this.chosenSize !== undefined || !this.hasReaders)) this.dropOldest();
-    const { share } = unread;
-    while (
-      !this.hasReaders &&
-      this.length > 0 &&
-      share.bytes - share.objects > unclaimedDataBytesMax
-    )
-      this.dropOldest();
-    const content = unread.addMessage(this, message);
-    this.items.push({ message, content });
+  push(message: Message, unclaimed?: Unclaimed): boolean {
+    const { host, items } = this;
+    const { inbox, queueSize = Infinity } = host;
+    if (this.room <= 0) this.dropOldest();
+    while (!this.hasReaders && items.bytes > unclaimedDataBytesMax) this.dropOldest();
     host.queuedCount += 1;
-    if (this.progress === idle) this.beginStep();
-    const wake = this.waitingReaders.shift();
+    items.addMessage({ message, unclaimed }, message);
+    const wake = this.waitingLoops.shift();
     wake?.();
-    if (wake || this.room > 0 || !this.hasReaders || this.isSlow) return wake !== undefined;
-    const batch = Math.min(this.sizeMax, batchMax);
+    if (wake || this.room > 0 || !this.hasReaders || this.isBehind) return wake !== undefined;
+    const batch = Math.min(queueSize, batchMax);
     const waited = host.environment.waitUntil(() => this.room >= batch, batch * msPerMessage);
-    const judged = waited.then((hasRoom) => (this.isSlow = !hasRoom));
+    const judged = waited.then((hasRoom) => (this.isBehind = !hasRoom));
     // The same message may have filled another queue.
     inbox.pause = Promise.all([inbox.pause, judged]);
     return false;
   }
 
-  dropOldest(): void {
-    const item = this.takeOldest();
-    if (this.losses === undefined) this.host.inbox.add(() => this.reportLosses());
+  private dropOldest(): void {
+    const message = this.remove(this.items.oldest as Entry<Queued>);
+    if (this.losses === undefined)
+      this.host.inbox.add(() => this.hasReaders && this.reportLosses());
     this.losses ??= new Losses(this.host.lossMemory);
-    this.losses.add(item.message);
+    this.losses.add(message);
     this.host.droppedCount += 1;
+  }
+
+  remove(entry: Entry<Queued>): Message {
+    this.host.queuedCount -= 1;
+    return this.items.remove(entry).message;
   }
 
   /** Returns the next message, if there is one, after the gaps that precede it. */
   take(): Message | undefined {
+    if (this.isClaimed) return undefined;
     this.reportLosses();
-    if (this.items.length === 0) return this.host.takeFor(this);
-    const { message } = this.takeOldest();
-    this.host.backpressure.progressMs = this.host.environment.monotonicMs();
-    this.progress += Math.max(1 / step.messages, (message.data?.length ?? 0) / step.bytes);
-    if (this.items.length === 0) {
-      this.isSlow = false;
-      this.progress = idle;
-    } else if (this.progress >= 1) this.beginStep();
-    return message;
+    const item = this.items.take();
+    if (item === undefined) return this.host.takeFor(this);
+    this.host.queuedCount -= 1;
+    if (this.items.length === 0) this.isBehind = false;
+    return item.message;
   }
 
-  private beginStep(): void {
-    this.progress = 0;
-    this.dueTick = this.host.unread.nextDueTick();
+  setClaimed(isClaimed: boolean): void {
+    this.isClaimed = isClaimed;
+    if (!isClaimed) this.wakeAll();
   }
 
   /** @returns the number of messages that it has discarded. */
   clear(): number {
     const { length } = this.items;
-    while (this.items.length > 0) this.takeOldest();
+    this.items.clear();
+    this.host.queuedCount -= length;
     this.host.droppedCount += length;
     // The gaps of earlier losses follow outside of the program's call.
     for (const gap of this.losses?.take() ?? []) this.host.inbox.add(() => this.host.gap(gap));
@@ -152,56 +136,50 @@ export class MessageQueue {
     return length;
   }
 
-  /** A program that never iterates misses nothing, so the losses wait for a reader. */
-  private reportLosses(): void {
+  /** A program that never reads misses nothing, so the losses wait for a reader. */
+  reportLosses(): void {
     const { losses } = this;
-    if (losses === undefined || !this.hasReaders || this.hasEnded) return;
+    if (losses === undefined || this.hasEnded) return;
     this.losses = undefined;
     for (const gap of losses.take()) inOwnContext(() => this.host.gap(gap));
   }
 
-  /** Readers end after the items that are still waiting. */
+  /** Loops end after the items that are still waiting. */
   end(): void {
-    this.reportLosses();
+    if (this.hasReaders) this.reportLosses();
     this.hasEnded = true;
-    this.wakeAll();
+    this.setClaimed(false);
   }
 
-  /** Several readers share the items: each goes to one of them. */
-  read(): AsyncIterator<Message, undefined> {
+  /** Several loops share the items: each goes to one of them. */
+  read(steps: LoopSteps): AsyncIterator<Message, undefined> {
     // This is no generator, whose `return` would wait for a pending `next` and lose its item.
-    const reader: AsyncIterator<Message, undefined> = {
+    const loop: AsyncIterator<Message, undefined> = {
       next: async () => {
-        while (this.readers.has(reader)) {
+        steps.end();
+        while (this.loops.has(loop)) {
           const value = this.take();
-          if (value !== undefined) {
-            this.handedMs = this.host.environment.monotonicMs();
-            return { done: false, value };
-          }
+          if (value !== undefined) return steps.begin(value);
           if (this.hasEnded) break;
-          await new Promise<void>((wake) => this.waitingReaders.push(wake));
+          await new Promise<void>((wake) => this.waitingLoops.push(wake));
         }
         return { done: true, value: undefined };
       },
       return: async () => {
-        this.readers.delete(reader);
+        steps.end();
+        this.loops.delete(loop);
+        this.items.isWaitedFor = this.loops.size > 0;
         this.wakeAll();
         return { done: true, value: undefined };
       },
     };
-    if (!this.hasReaders && this.length > 0) this.beginStep();
-    this.readers.add(reader);
-    return reader;
+    this.loops.add(loop);
+    this.items.isWaitedFor = true;
+    this.items.progressed();
+    return loop;
   }
 
   private wakeAll(): void {
-    for (const wake of this.waitingReaders.splice(0)) wake();
-  }
-
-  private takeOldest(): Queued {
-    const item = this.items.shift() as Queued;
-    this.host.queuedCount -= 1;
-    this.host.unread.remove(this, item.content);
-    return item;
+    for (const wake of this.waitingLoops.splice(0)) wake();
   }
 }

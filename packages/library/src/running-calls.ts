@@ -1,9 +1,12 @@
 /**
- * Counts the calls of a handler or a responder that have not finished, so that closing can wait for
- * them. A call that itself awaits `close` cannot finish first, so closing must not wait for it. The
- * asynchronous context tells which call that is.
+ * Counts the calls of a handler, a listener or a responder that have not finished, so that closing
+ * can wait for them. The step of a `for await` loop counts as such a call.
+ *
+ * The asynchronous context tells which call is running. Closing must not wait for a call that itself
+ * awaits `close`, and a wait in `publish` counts as progress of the reader that has made the call.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Reader } from '@hearsay/service/memory/reader';
 import { areScopesReusable, inOwnContext, Scope, withoutContext } from './async-context.js';
 
 /** The asynchronous context of a call. Its timers keep it after the call has ended. */
@@ -13,6 +16,19 @@ interface Context {
 }
 
 const storage = new AsyncLocalStorage<Context>();
+/** A loop keeps its context after its end, where that must not hide the one of a handler. */
+const loopStorage = new AsyncLocalStorage<Context>();
+
+function activeContext(): Context | undefined {
+  const context = storage.getStore();
+  return context?.calls === undefined ? loopStorage.getStore() : context;
+}
+
+/** The steps of one loop. */
+export interface LoopSteps {
+  begin<T>(value: T): IteratorYieldResult<T>;
+  end(): void;
+}
 
 /** A context of its own slows a call down, so functions that never return a promise share one. */
 let shared: { readonly context: Context; readonly scope: Scope } | undefined;
@@ -39,8 +55,19 @@ export class RunningCalls {
   /** Whether each call so far has ended at once. It is undefined before the first one. */
   private isSynchronous: boolean | undefined;
 
-  /** @param owner the peer whose `close` waits for these calls. */
-  constructor(private readonly owner: object) {}
+  /**
+   * @param owner the peer whose `close` waits for these calls.
+   * @param readerOf is given if the calls read messages.
+   */
+  constructor(
+    private readonly owner: object,
+    private readonly readerOf?: () => Reader,
+  ) {}
+
+  /** The reader whose code is running, if any. */
+  static get reader(): Reader | undefined {
+    return activeContext()?.calls?.readerOf?.();
+  }
 
   /** The calls that closing waits for. */
   get awaitedCount(): number {
@@ -88,6 +115,34 @@ export class RunningCalls {
     Promise.resolve(result).then(settle(finished), settle(failed));
   }
 
+  newLoop(): LoopSteps {
+    const context: Context = { calls: undefined, awaitsClose: false };
+    const begin = () => {
+      context.calls = this;
+      this.count += 1;
+    };
+    return {
+      begin: (value) => {
+        if (loopStorage.getStore() === context) {
+          if (context.calls === undefined) begin();
+          return { done: false, value };
+        }
+        // Only the loop's own code reads the value. Its first `next` still runs within its caller.
+        let isRead = false;
+        return {
+          done: false,
+          get value() {
+            if (!isRead && context.calls === undefined) begin();
+            if (!isRead) loopStorage.enterWith(context);
+            isRead = true;
+            return value;
+          },
+        };
+      },
+      end: () => context.calls && this.end(context),
+    };
+  }
+
   private end(context: Context): void {
     this.count -= 1;
     if (context.awaitsClose) this.awaitingClose -= 1;
@@ -97,7 +152,7 @@ export class RunningCalls {
 
   /** The result of the owner's `close` for its present caller, who may be one of its calls. */
   static closing<T>(owner: object, closed: Promise<T>): Promise<T> {
-    const context = storage.getStore();
+    const context = activeContext();
     const calls = context?.calls;
     if (context === undefined || calls?.owner !== owner) return closed;
     return new WatchedPromise(closed, () => {

@@ -1,11 +1,14 @@
 /**
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
- * queue of its own, as a `for await` loop does, and so has the same backpressure.
+ * queue of its own, as a `for await` loop does. Any other is slow only while its calls of `publish`
+ * wait.
  */
 import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Share } from '@hearsay/service/memory/budget';
-import type { MessageQueue } from './message-queue.js';
+import type { Reader } from '@hearsay/service/memory/reader';
+import { keyOf } from '@hearsay/service/wire/topic-key';
+import { MessageQueue, type QueueHost } from './message-queue.js';
 import { RunningCalls } from './running-calls.js';
 import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
 
@@ -48,7 +51,8 @@ export class TopicHandlers {
   /** @param owner the peer. */
   constructor(
     private readonly owner: object,
-    private readonly newQueue: () => MessageQueue,
+    private readonly host: QueueHost,
+    private readonly echo: boolean,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
 
@@ -63,11 +67,15 @@ export class TopicHandlers {
       return typeof selector === 'string' ? selector : selector.pattern;
     };
     const failed = (error: unknown) => this.onFailed(topicOf(), error);
-    if (concurrency !== undefined) return this.queued(topicOf, call, failed, concurrency);
+    const terms = { keys: () => [keyOf(selectorOf())], echo: this.echo };
+    if (concurrency !== undefined)
+      return this.queued(new MessageQueue(this.host, terms), topicOf, call, failed, concurrency);
     let load: Load | undefined;
+    let reader: Reader | undefined;
+    const readerOf = () => (reader ??= this.host.readers.create(terms));
     const settled = () => load?.calls.count === 0 && this.loads.delete(load);
     const deliver = (message: Message) => {
-      load ??= { topicOf, calls: new RunningCalls(this.owner) };
+      load ??= { topicOf, calls: new RunningCalls(this.owner, readerOf) };
       this.start(load, call, message, failed, settled);
       return false;
     };
@@ -114,14 +122,13 @@ export class TopicHandlers {
   }
 
   private queued(
+    queue: MessageQueue,
     topicOf: () => string,
     call: TopicHandler,
     failed: Failed,
     concurrency: number,
   ): Handler {
-    const queue = this.newQueue();
-    const reader = queue.read();
-    const calls = new RunningCalls(this.owner);
+    const calls = new RunningCalls(this.owner, () => queue.items);
     const load = { topicOf, calls, queue };
     this.queues.add(queue);
     this.share?.add(queueBytes);
@@ -143,7 +150,6 @@ export class TopicHandlers {
       },
       stop: () => {
         if (this.queues.delete(queue)) this.share?.add(-queueBytes);
-        void reader.return?.();
         return queue.clear();
       },
     };

@@ -18,7 +18,7 @@ export type WarningCode = ProgramWarningCode | SetupWarningCode | LogWarningCode
  * - `PUBLISHED_ALONE`: a message was published without a neighbor.
  * - `GAP`: messages are lost, and the program does not listen for `gap`.
  * - `HANDLERS_BEHIND`: a handler is removed before it has finished its messages, or the peer closes
- *   before a handler, a loop or the responder has finished.
+ *   before a handler, a listener, a loop or the responder has finished.
  */
 export type ProgramWarningCode =
   | `${'HANDLER' | 'RESPONDER' | 'VALIDATOR'}_FAILED`
@@ -73,6 +73,7 @@ export type LogWarningCode =
   | 'OWN_KEY_REFUSED'
   | 'REDIS_CLOSED'
   | 'REDIS_REFUSED'
+  | 'SLOW_READER'
   | 'TOPICS_UNKNOWN'
   | 'TRUST_ENDED'
   | 'UNREACHABLE';

@@ -1,7 +1,7 @@
 /** The log records that a program must hear of, as the texts of its `warning` events. */
 
 import type { Gap } from '@hearsay/common/api';
-import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import { gapText } from '@hearsay/service/control/protocol';
@@ -105,6 +105,14 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       const limit = `${record.perSecond} texts without a topic a second`;
       return { text: `${problem} ${limit}: ${record.remedy}`, isHarmless: true };
     }
+    case 'slow-reader': {
+      const { name, address, topic, remedy } = record;
+      const reader = name === address ? address : `${name} (${address})`;
+      const call = topic === undefined ? 'publish()' : `publish() on ${quote(topic)}`;
+      return {
+        text: escapeControlCharacters(`${call} waits for a slow reader at ${reader}: ${remedy}`),
+      };
+    }
     case 'maps-full': {
       const loss = `the newest entries of ${record.author} are lost (${record.evicted})`;
       return { text: `the maps are full, so ${loss}: delete some keys`, subject: record.event };
@@ -147,7 +155,7 @@ export function gapWarning(gap: Gap): string {
       ? 'replace fewer peers while the network is split'
       : 'raise `retentionSize` and `retentionTime` at all peers',
     refused: 'give all peers the same validators and topic limits',
-    unread: 'read faster, or raise `concurrency` or `queueSize`',
+    unread: 'see why the reader stalls, or raise `concurrency` or `queueSize`',
   }[gap.reason];
   return `this peer has missed ${gapText(gap)}: ${remedy}, and listen for \`gap\` to recover`;
 }

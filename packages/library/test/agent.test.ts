@@ -157,9 +157,9 @@ test('a large message that waits for receipts holds back no later one', async ()
   expect(texts).toContain('later');
 });
 
-test('the retention size waits for its turn as it was given, and 64 MB wait for a reader', async () => {
+test('with a small retention, 64 MB wait for their turn as they were given, and 64 MB for a reader', async () => {
   const network = createNetwork();
-  const [sender] = await mesh(network, { retentionSize: 65 * 2 ** 20 });
+  const [sender] = await mesh(network, { retentionSize: 2 ** 20 });
   const bytes = Buffer.alloc(2 ** 24);
   const calls = [1, 2, 3, 4].map((byte) => sender.publish(bytes.fill(byte)));
   await expect(sender.publish(bytes)).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES' });

@@ -182,12 +182,79 @@ test('work beyond the timeout is named, and leaves time for the handover', async
 });
 
 test('a message that comes while the work finishes is neither handled nor confirmed', async () => {
-  const { client, service, sleep, send } = await setUp();
+  const { network, client, service, sleep, send } = await setUp();
   const texts: string[] = [];
   service.subscribe('jobs', ({ text }) => sleep(2_000).then(() => texts.push(text)));
   await send(1);
   const closed = service.close();
+  await network.run('100ms');
   const result = await client.publish('late', { topic: 'jobs', receipts: true });
   await closed;
   expect([texts, result.deliveredTo]).toEqual([['0'], 0]);
+});
+
+const kinds: Record<string, (peer: Peer, work: Work) => unknown> = {
+  handler: (peer, work) => peer.subscribe('jobs', work),
+  listener: (peer, work) => peer.on('message', (one) => work(one as TopicMessage)),
+  loop: async (peer, work) => {
+    for await (const message of peer) await work(message as TopicMessage);
+  },
+};
+
+describe.each(Object.entries(kinds))('a %s', (kind, read) => {
+  test('gets the whole timeout for a message, and can publish meanwhile', async () => {
+    const { service, sleep, send, close, results, warnings } = await setUp({ topics: ['jobs'] });
+    read(service, ({ text }) =>
+      sleep(15_000).then(() => service.publish(text, { topic: 'results' })),
+    );
+    await send(1);
+    await close();
+    expect([results, warnings]).toEqual([['0'], []]);
+  });
+
+  test('that hangs is named in a warning', async () => {
+    const { service, sleep, send, close, warnings } = await setUp({ topics: ['jobs'] });
+    read(service, () => sleep(3_600_000));
+    await send(1);
+    await close();
+    const name = kind === 'handler' ? 'jobs' : `a ${kind}`;
+    expect(warnings).toEqual([expect.stringContaining(`finished 1 message of ${name}`)]);
+  });
+
+  test.each(['0', '2'])('that awaits close at the message %s is not waited for', async (last) => {
+    const { network, service, send } = await setUp({ topics: ['jobs'] });
+    let isClosed = false;
+    read(service, async ({ text }) => {
+      if (text === last) isClosed = await service.close().then(() => true);
+    });
+    await send(Number(last) + 1);
+    await network.run('1s');
+    expect(isClosed).toBe(true);
+  });
+
+  test('gets what a neighbor that closes too has published before', async () => {
+    const { network, client, service } = await setUp({ topics: ['jobs'] });
+    let count = 0;
+    read(service, async () => (count += 1));
+    await network.run('1s');
+    await Promise.all(
+      numbers(40).map(() => client.publish(Buffer.alloc(60_000), { topic: 'jobs' })),
+    );
+    await Promise.all([service.close(), client.close()]);
+    expect(count).toBe(40);
+  });
+});
+
+test('the messages of a peer are handed over while one of its handlers still hangs', async () => {
+  const { network, client, service, sleep, send } = await setUp();
+  service.subscribe('jobs', () => sleep(3_600_000));
+  await send(1);
+  for (const text of numbers(50)) await service.publish(text, { topic: 'reports' });
+  void service.close();
+  await network.run('3s');
+  network.crash(service);
+  const options = { connect: [client.address], topics: ['reports'], history: true };
+  const texts = textsOf(await network.createPeer(options));
+  await network.run('30s');
+  expect(texts).toEqual(numbers(50));
 });

@@ -153,15 +153,18 @@ test('a query that an embedded peer has sent before it closes is unconfirmed', a
   await expect(peer.ask('load')).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: false });
 });
 
-test('a program and the clients of its control socket share one allowance', async () => {
-  const peer = await real.createPeer({ overlay: 'mesh', control: 'on', publishRate: 1 });
+test('a program and the clients of its control socket share one allowance, and both wait for it', async () => {
+  const peer = await real.createPeer({ overlay: 'mesh', control: 'on', publishRate: 20 });
   await real.createPeer({ overlay: 'mesh', connect: [peer.address] });
   const client = await connectToOnly(portOf(peer));
   onTestFinished(() => client.close());
   await Promise.all(numbers(400).map((text) => peer.publish(text)));
   // On a slow machine, the allowance has grown by a few messages meanwhile.
-  const more = Promise.all(numbers(60).map((text) => client.publish(text)));
-  await expect(more).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES', unconfirmed: false });
+  let count = 0;
+  const more = numbers(60).map((text) => client.publish(text).then(() => (count += 1)));
+  await client.setTags({ after: 'the calls' });
+  expect(count).toBeLessThan(60);
+  await Promise.all(more);
 });
 
 test('a connected program sends requests, and keeps its default for receipts under lan', async () => {

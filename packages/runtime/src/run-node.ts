@@ -43,6 +43,8 @@ export interface RunOptions<N extends Node = Node> {
   readonly showsPings?: boolean;
   /** Read commands from standard input even if it is not a terminal. */
   readonly stdin?: boolean;
+  /** Takes a line of that input, and calls `next` when the node can take another. */
+  enterInput?(node: N, line: string, next: () => void): void;
   /** Where the figures of the monitor are served. */
   readonly http?: Endpoint | undefined;
   readonly monitor?: Monitor<N>;
@@ -115,7 +117,7 @@ class NodeRun {
     process.on('SIGUSR1', () => this.log?.reopen());
     if (isStartedByNpm(this.setup.role)) onParentExit(() => this.stop('parent-ended'));
     if (this.hasUser) this.openPrompt();
-    else if (this.options.stdin) this.readInput();
+    else if (this.options.stdin) this.readInput().catch((error) => this.crash(error));
     else if (role === 'seed') readTypedLines((line) => this.enterLine(line));
     else discardInput();
     await this.openControl();
@@ -233,9 +235,13 @@ class NodeRun {
   }
 
   /** Reads commands from another program. The node continues after the input ends. */
-  private readInput(): void {
-    const lines = createInterface({ input: process.stdin });
-    lines.on('line', (line) => this.enterLine(line));
+  private async readInput(): Promise<void> {
+    const { enterInput } = this.options;
+    for await (const line of createInterface({ input: process.stdin })) {
+      const { node } = this;
+      if (node === undefined || this.isEnding || enterInput === undefined) this.enterLine(line);
+      else if (!this.isStopping) await new Promise<void>((next) => enterInput(node, line, next));
+    }
   }
 
   private enterLine(line: string): void {

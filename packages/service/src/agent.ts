@@ -1,8 +1,7 @@
 /**
  * What a program can ask of a peer: members, maps, topics, queries and messages. The agent
- * checks these calls for the library, the control socket and the handlers. A message then waits in
- * the `PublishQueue` and travels in this peer's stream, a query is flooded by `Broadcasts`, and
- * `Answers` brings the replies back.
+ * checks these calls for the library, the control socket and the handlers. A message then travels in
+ * this peer's stream, a query is flooded by `Broadcasts`, and `Answers` brings the replies back.
  *
  * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
  * throw, so the code of a user has to be deferred.
@@ -28,13 +27,14 @@ import type { ServiceContext } from './context.js';
 import { type Follower, isAutomaticGossip, type Sink, type Subscription } from './delivery/sink.js';
 import { SubscriberCounts } from './delivery/subscriber-counts.js';
 import type { SubscriptionTable } from './delivery/subscription-table.js';
+import type { Flow } from './flow/flow.js';
 import type { HandoverDone } from './handover/handover.js';
 import { lossText } from './handover/loss-text.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MemoryBudget } from './memory/budget.js';
+import type { Reader } from './memory/reader.js';
 import { needsParts } from './queries/parts.js';
 import type { MessagingService } from './service.js';
 import { detached, detachedBytes, discard, memoryOfText } from './text-memory.js';
@@ -50,10 +50,10 @@ export class Agent {
   readonly subscribers: SubscriberCounts;
   /** These are called when the peer begins to close, and takes no new work. */
   readonly closingListeners = new Set<() => void>();
+  /** The reader of each shell handler that runs, by the number of its run. */
+  readonly shellReaders = new Map<number, Reader>();
   private readonly context: ServiceContext;
   private readonly owners: Owners;
-  /** While the program is behind with its messages, this has the clients that wait for it. */
-  private heldBack: (() => void)[] | undefined;
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
@@ -247,33 +247,9 @@ export class Agent {
     };
   }
 
-  /** While a listener has a backlog, neighbors and clients must wait with more of its kind. */
-  setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
-    if (!this.context.isStopped) this.service.streams.inflow.setBusy(isBusy, lane);
-    if (lane !== 'messages') return;
-    const { heldBack = [] } = this;
-    this.heldBack = isBusy ? heldBack : undefined;
-    if (!isBusy) for (const done of heldBack) done();
-  }
-
-  /** Whether other members may depend on this peer for the messages that it receives. */
-  get isRelay(): boolean {
-    return this.context.peer.settings.overlay !== 'mesh' && this.service.links.open.size > 1;
-  }
-
-  /**
-   * Lets these neighbors wait for a reader that is slow, but makes progress. Their publishers wait
-   * only as long as this call is repeated.
-   */
-  holdBack(neighbors: ReadonlySet<string>): void {
-    if (!this.context.isStopped) this.service.streams.inflow.holdBack(neighbors);
-  }
-
-  /** Calls back when the program can take another message that a client publishes on the topic. */
-  whenProgramHasRoom(topic: string, done: () => void): void {
-    const { heldBack, table } = this;
-    if (heldBack && table.live.matching(topic).some(table.isOfProgram)) heldBack.push(done);
-    else done();
+  /** Decides who waits for whom, and has the queues of all readers. */
+  get flow(): Flow {
+    return this.service.flow;
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */
@@ -343,7 +319,7 @@ export class Agent {
     done: types.Done<api.PublishResult>,
   ): void {
     const message = this.service.publisher.check(given, options, done);
-    if (message !== undefined) this.service.queue.add(message);
+    if (message !== undefined) this.service.pending.add(message);
   }
 
   /** The end of this turn sends the messages that would wait for further ones. */
@@ -356,9 +332,9 @@ export class Agent {
     return this.service.publisher.textBytesMax;
   }
 
-  /** Ends the calls whose messages wait for more than room in the send buffer. */
+  /** Ends the calls whose messages wait for the peer's start or its rate. */
   refuseWaiting(error: types.AgentError): void {
-    this.service.queue.close(error);
+    this.service.pending.close(error);
   }
 
   /** Sends a query once the members are known, and charges it until it has ended. */

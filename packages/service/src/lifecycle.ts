@@ -10,9 +10,11 @@
  *
  * Closing has one order, and all of it shares one timeout:
  *
- * 1. The peer takes no new work, and tells its neighbors so.
+ * 1. The peer takes no new work, and tells its neighbors so. Its readers still get the messages
+ *    that the neighbors have published so far.
  * 2. The work in hand finishes. The phase stays as it is, so that work can still make any call.
- * 3. The peer hands over, in the phase `closing`.
+ *    The handover begins meanwhile, since a supervisor may not wait for that work.
+ * 3. The peer completes the handover, in the phase `closing`.
  * 4. It leaves.
  *
  * In any phase, the program gets no messages, requests or keys while the peer lacks the maps of an
@@ -37,13 +39,19 @@ const workCheckMs = 5;
 /** Something that a closing peer lets finish. */
 export interface Work {
   isRunning(): boolean;
-  /** The peer waits no longer, and takes no more calls. What is unfinished must be reported. */
-  end?(): void;
+  /** Whether it would read a further message. */
+  readsMessages?(): boolean;
+  /** The peer waits no longer, and takes no more calls. @returns what is unfinished, in words. */
+  end?(): readonly string[];
 }
 
 export interface ClosingSteps {
   /** Tells the neighbors that have not heard it yet that this peer takes no new work. */
   announce(): void;
+  /** Calls back when the messages that the neighbors have published so far have arrived. */
+  takeLastMessages(done: () => void): void;
+  /** Hands over what this peer has now. This is repeated while the work in hand runs. */
+  handOverEarly(): void;
   handOver(timeoutMs: number): void;
 }
 
@@ -75,11 +83,15 @@ export class Lifecycle {
   private quietMs = 0;
   private readonly waiting: (() => void)[] = [];
   readonly work = new Set<Work>();
-  /** Whether the peer accepts requests, queries and messages for its program. */
+  /** Whether the peer accepts requests and queries for its program. */
   takesWork = true;
+  /** The same for messages. Invariant: this does not end before `takesWork`. */
+  takesMessages = true;
+  /** The work that closing has cut off. */
+  readonly unfinished: string[] = [];
   /** While this is set, accepted work waits. Only `setLacksMaps` changes it. */
   lacksMaps = false;
-  /** These are called after each change of `lacksMaps` or `takesWork`. */
+  /** These are called after each step of closing, and after each change of `lacksMaps`. */
   readonly workListeners = new Set<() => void>();
 
   constructor(
@@ -167,27 +179,41 @@ export class Lifecycle {
   close(timeoutMs: number, steps: ClosingSteps): void {
     const endMs = this.nowMs + timeoutMs;
     const workEndMs = endMs - Math.min(handoverReserve.share * timeoutMs, handoverReserve.msMax);
+    const isFirstCall = this.takesWork;
     this.takesWork = false;
     for (const listener of this.workListeners) listener();
-    const isFinished = () => !this.work.values().some((one) => one.isRunning());
+    const hasReaders = timeoutMs > 0 && this.work.values().some((one) => one.readsMessages?.());
+    if (isFirstCall && hasReaders) steps.takeLastMessages(() => this.endMessages());
+    else if (isFirstCall) this.endMessages();
+    const hasWork = () => this.work.values().some((one) => one.isRunning());
     const handOver = (leftMs: number) => {
-      for (const one of this.work) one.end?.();
+      for (const one of this.work) this.unfinished.push(...(one.end?.() ?? []));
       this.work.clear();
+      this.endMessages();
       this.enter('closing');
       steps.handOver(leftMs);
     };
-    if (timeoutMs === 0 || isFinished()) return handOver(timeoutMs);
+    if (timeoutMs === 0 || !(this.takesMessages || hasWork())) return handOver(timeoutMs);
     const isOver = (nowMs: number) => {
       steps.announce();
       this.turn.lookAt(nowMs + workCheckMs);
-      return isFinished();
+      if (!this.takesMessages && !hasWork()) return true;
+      steps.handOverEarly();
+      return false;
     };
     this.turn.until(isOver, workEndMs, () => handOver(Math.max(0, endMs - this.nowMs)));
+  }
+
+  private endMessages(): void {
+    if (!this.takesMessages) return;
+    this.takesMessages = false;
+    for (const listener of this.workListeners) listener();
   }
 
   enter(phase: Phase): void {
     if (this.phase !== 'stopped') this.current = phase;
     for (const done of this.waiting.splice(0)) done();
+    if (phase === 'closing') for (const listener of this.workListeners) listener();
   }
 
   /** Arranges the next check. @returns whether the first list has arrived. */

@@ -92,16 +92,15 @@ export const SERVICE_LIMITS = {
   fastPartBytesMax: 184_320,
   /** Milliseconds for which data may queue on a narrow link: a TLS probe still ends in time. */
   linkDelayMs: 250,
-  /** Bytes that all neighbors may have to read before a publisher waits. */
+  /** Bytes and messages that a subscriber may lack before the publisher waits. */
   sendBufferBytes: 2_097_152,
+  sendBufferMessages: 8_192,
   /** Bytes of the latest messages that a subscriber in a mesh retains besides their author. */
   spareBytesMax: 4_194_304,
   /** Bytes of `--retention-size` above which it also leaves room for the messages on their way. */
   largeRetentionBytes: 33_554_432,
-  /** Milliseconds without progress after which a publisher no longer waits for a neighbor. */
+  /** Milliseconds of silence after which a peer goes on without a neighbor's answer. */
   stallMs: 2_000,
-  /** Milliseconds for which one slow neighbor may hold up a publisher and its other neighbors. */
-  holdMs: 500,
   /** Milliseconds between the notes to a neighbor that takes a stream from another peer. */
   noteIntervalMs: 1_000,
   /** Neighbors that get a copy of the messages that another member lacks. */
@@ -151,6 +150,17 @@ export const SERVICE_LIMITS = {
   passedTopicsMax: 32,
   /** Bytes per second from which a source counts as working. 16 MiB then take five minutes. */
   sourceBytesPerSecondMin: 65_536,
+
+  // Readers
+
+  /** Bytes that may wait for one reader before the publishers of its topics wait. */
+  readerBytesMax: 8_388_608,
+  /** Bytes of one peer's calls that may wait for such a reader. Further calls are refused. */
+  waitingBytesMax: 25_165_824,
+  /** Milliseconds without progress after which no publisher waits for a reader or a neighbor. */
+  stuckMs: 10_000,
+  /** Reports on slow readers that a peer takes from one neighbor in a second. */
+  slowReportsPerSecondMax: 2_000,
 
   // Shared maps
 

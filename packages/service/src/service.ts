@@ -3,9 +3,9 @@
  * line and frame to the part that handles it. `Agent` is the side that programs see.
  *
  * The folders are layers, and each calls only those before it: `link`, `members`, `queries`,
- * `topic-lists`, `delivery`, `streams`, `publishing`, `maps` and `handover`. So a published message
- * goes from `publishing` through `streams` to `link`. A received one enters here, and goes through
- * `streams` to `delivery`.
+ * `topic-lists`, `delivery`, `streams`, `flow`, `publishing`, `maps` and `handover`. So a published
+ * message goes from `publishing` through `streams` to `link`. A received one enters here, and goes
+ * through `streams` to `delivery`.
  *
  * The service sends nothing until its user or a neighbor uses it. Then it offers two extensions:
  * `agent` has the lines of members and queries, and `streams` has the frames of topics and maps.
@@ -28,6 +28,7 @@ import { BatchValidation } from './delivery/batch-validation.js';
 import { Delivery } from './delivery/delivery.js';
 import { SubscriptionTable } from './delivery/subscription-table.js';
 import { Validation } from './delivery/validation.js';
+import { Flow } from './flow/flow.js';
 import { Handover } from './handover/handover.js';
 import type { Link } from './link/link.js';
 import { Links } from './link/links.js';
@@ -37,7 +38,7 @@ import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
 import { ClassicNeighbors } from './members/classic-neighbors.js';
 import { Members } from './members/members.js';
-import { PublishQueue } from './publishing/publish-queue.js';
+import { PendingMessages } from './publishing/pending-messages.js';
 import { PublishRate, type RateOptions } from './publishing/publish-rate.js';
 import { Publisher } from './publishing/publisher.js';
 import { Receipts } from './publishing/receipts.js';
@@ -92,7 +93,9 @@ export class MessagingService implements Service {
   readonly streams: Streams;
   readonly roundTrips: RoundTrips;
   readonly publisher: Publisher;
-  readonly queue: PublishQueue;
+  readonly flow: Flow;
+  readonly pending: PendingMessages;
+  readonly rate: PublishRate;
   readonly catchUp: CatchUp;
   readonly handover: Handover;
   /** This is undefined until a user or a neighbor uses a map. */
@@ -106,7 +109,6 @@ export class MessagingService implements Service {
   private readonly delivery: Delivery;
   private readonly receiver: Receiver;
   private readonly lines: NumberedLines;
-  private readonly rate: PublishRate;
   private readonly mapStore: MapStore | undefined;
 
   constructor(
@@ -162,28 +164,40 @@ export class MessagingService implements Service {
 
     // Streams
     const validation = new BatchValidation(context, this.validation, topicLists, table);
-    const streams = new Streams(context, { links, members, topicLists, validation, delivery });
+    const streams = new Streams(context, {
+      links,
+      members,
+      topicLists,
+      validation,
+      delivery,
+      takesMore: (link, lane) => this.flow.takesMore(link, lane),
+      onRoomChanged: () => this.flow.changed(),
+    });
+    const flow = new Flow(context, { members, table, topicLists, streams });
     this.streams = streams;
+    this.flow = flow;
     this.receiver = new Receiver(context, streams);
     this.roundTrips = new RoundTrips(context, streams);
     this.lines = new NumberedLines(context, members, streams, classic);
     turn.define(steps.links, () => {
       links.runDue();
       streams.linksRan();
+      flow.linksRan();
     });
 
     // Publishing
     const receipts = new Receipts(context, members, index, awaited, classic);
     this.rate = new PublishRate(peer.runtime, classic, options.publishLimit);
-    this.publisher = new Publisher(context, topicLists, table, receipts, streams, this.lines);
-    this.queue = new PublishQueue(context, members, streams, this.publisher, this.rate);
+    this.publisher = new Publisher(context, topicLists, table, receipts, streams, this.lines, flow);
+    this.pending = new PendingMessages(context, members, budget, this.publisher, this.rate);
 
     // Maps and closing
     this.catchUp = new CatchUp(context, members, links, classic, () => this.maps?.replication);
     this.handover = new Handover(
       context,
       streams,
-      this.queue,
+      this.pending,
+      this.roundTrips,
       classic,
       this.queries,
       () => this.maps,
@@ -250,7 +264,8 @@ export class MessagingService implements Service {
     life.enter('stopped');
     // The goodbye goes first, because a narrow link may never carry the data that still waits.
     for (const link of this.links.open.values()) link.release();
-    this.queue.refuseAll(ended);
+    this.pending.refuseAll(ended);
+    this.flow.review();
     turn.stop();
     this.members.stop();
     this.awaited.endAll();
@@ -346,7 +361,10 @@ export class MessagingService implements Service {
   private handleFrame(link: Link, message: StreamMessage, body: Buffer, bytes: number) {
     const { type } = message;
     const isCounted = type === 'data' || type === 'pass' || type === 'base' || type === 'map';
-    if (isCounted && !this.streams.inflow.count(link, type === 'map' ? 'maps' : 'messages', bytes))
+    if (
+      isCounted &&
+      !this.streams.acknowledgements.count(link, type === 'map' ? 'maps' : 'messages', bytes)
+    )
       return 'more data than the window allows';
     if (message.type === 'data') return this.receiver.receiveData(link, message, body);
     return this.handleOtherFrame(this.streams.senders.get(link.neighbor) as Sender, message, body);
@@ -365,6 +383,7 @@ export class MessagingService implements Service {
       case 'end':
         return void this.receiver.receiveEnd(link, message);
       case 'notes':
+        if (message.slow !== undefined) this.flow.receive(link, message.slow);
         return streams.receiveNotes(sender, message);
       case 'want':
         return streams.receiveWant(sender, message);

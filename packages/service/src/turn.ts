@@ -15,14 +15,15 @@ export const steps = {
   broadcasts: 2,
   maps: 4,
   readiness: 8,
-  batch: 16,
-  tick: 32,
-  positions: 64,
-  links: 128,
-  retention: 256,
-  room: 512,
-  waits: 1_024,
-  detours: 2_048,
+  pending: 16,
+  batch: 32,
+  tick: 64,
+  positions: 128,
+  links: 256,
+  retention: 512,
+  flow: 1_024,
+  waits: 2_048,
+  detours: 4_096,
 } as const;
 
 type Step = (typeof steps)[keyof typeof steps];

@@ -2,6 +2,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import type { Result } from '@hearsay/common/result';
+import type { Reader } from './memory/reader.js';
 
 export interface AgentError {
   readonly code:
@@ -52,6 +53,8 @@ export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'
   readonly waitsForTurn?: boolean;
   /** The message is not the program's own, but that of a client of the Redis port. */
   readonly isOfClient?: boolean | undefined;
+  /** The reader whose code makes the call, such as a handler. */
+  readonly caller?: Reader | undefined;
 }
 
 /** A checked message that has not been sent yet. */
@@ -67,6 +70,7 @@ export interface Checked {
   /** The size of the content before it was packed, which limits and the log count. */
   readonly givenBytes: number;
   readonly options: PublishOptions;
+  readonly caller: Reader | undefined;
   readonly done: Done<api.PublishResult>;
 }
 

@@ -67,6 +67,8 @@ const finalMessageMs = 30_000;
 const disseminationMs = 120_000;
 /** Milliseconds for the delivery of one message. */
 const deliveryMs = 10_000;
+/** Slow readers work off their queues and the series of calls within this time. */
+const readingMs = 900_000;
 /** Minimum milliseconds between two actions of a workload. */
 const actionMsMin = 10;
 /** Milliseconds for a wanted file to arrive after the recovery. */
@@ -274,6 +276,8 @@ export class SimulationRun {
         (one.kind === 'crash' && one.death === 'silent') || (hasCut && 'moves' in one && one.moves),
     );
     const returnMs = cluster.isMesh && hasVanished ? peerDefaults.retentionMs : 0;
+    const readers = agent?.readers;
+    if (readers) yield { withinMs: readingMs, unmet: () => readers.unfinished() };
     if (agent) {
       yield { withinMs: disseminationMs + returnMs, unmet: () => agent.sequences.incomplete() };
       yield { withinMs: 0, unmet: () => agent.delays.overdue };

@@ -61,6 +61,7 @@ export function runPeer(values: PeerValues, machine: Machine, mayMove: boolean):
     runNode(setup, {
       ...values,
       monitor: new PeerMonitor(),
+      enterInput: ({ input }, line, next) => input.enter(line, next),
       ...(values.control === 'on' && {
         openControl: ({ agent }, runtime) =>
           serveControl(runtime.listenAddress, {

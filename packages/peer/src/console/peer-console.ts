@@ -28,6 +28,7 @@ interface ConsoleParts {
   stopping(reason: string): void;
 }
 
+export const noNeighborsText = 'no neighbors yet: no peer has received it';
 const noFilesText = 'this peer shares no files: start it with --share DIR';
 
 export class PeerConsole {
@@ -88,7 +89,7 @@ export class PeerConsole {
     const problem = this.parts.sendTyped(text);
     if (problem !== undefined) return [problem];
     if (this.parts.gossip.targets.size === 0) {
-      return [udp?.silentPeersText ?? 'no neighbors yet: no peer has received it'];
+      return [udp?.silentPeersText ?? noNeighborsText];
     }
     const excluded = isAscii(text) ? [] : (udp?.activeClassicPeers() ?? []);
     if (excluded.length === 0) return [];

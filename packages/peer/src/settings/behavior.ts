@@ -20,6 +20,8 @@ export interface Behavior extends ServiceBehavior {
    * it knows none of them, and follows a new IP.
    */
   readonly choosesIp: boolean;
+  /** The texts of `--stdin` travel in the peer's stream, and not as the assignment's gossip. */
+  readonly streamsInput: boolean;
 }
 
 const behaviors = {
@@ -34,6 +36,7 @@ const behaviors = {
     forgetsFormerNeighbors: false,
     sharesWatching: false,
     choosesIp: false,
+    streamsInput: false,
     yieldsAfterEachMessage: true,
     showsAutomaticGossip: true,
   },
@@ -48,6 +51,7 @@ const behaviors = {
     forgetsFormerNeighbors: true,
     sharesWatching: true,
     choosesIp: true,
+    streamsInput: true,
     yieldsAfterEachMessage: false,
     showsAutomaticGossip: false,
   },

@@ -15,6 +15,7 @@ import type { PeerOptions } from '../peer-options.js';
 import { type PeerStart, preparePeer } from '../prepare-peer.js';
 import type { PeerValues } from '../settings/options.js';
 import { areAllDown, contactsOf, whyNotFirst } from './expected-peers.js';
+import { InputLines } from './input-lines.js';
 import { PeerFlood } from './peer-flood.js';
 import { UnusableNames } from './unusable-names.js';
 
@@ -28,6 +29,7 @@ export class ServicePeer extends Peer {
   readonly service: MessagingService;
   readonly agent: Agent;
   readonly unusableNames: UnusableNames;
+  readonly input = new InputLines(this);
   readonly siblings: readonly NodeId[];
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;

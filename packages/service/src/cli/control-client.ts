@@ -28,6 +28,7 @@ import {
   type JsonAnswer,
   type JsonChange,
   type Method,
+  type Only,
   type Params,
   protocolVersion,
 } from '../control/protocol.js';
@@ -47,6 +48,12 @@ export class ControlError extends Error {
   ) {
     super(message);
   }
+}
+
+/** What a peer could not hand over, and the work that it has cut off. */
+interface Left {
+  readonly lost?: Loss;
+  readonly unfinished?: readonly string[];
 }
 
 interface PendingRequest {
@@ -122,6 +129,12 @@ export class ControlClient {
       .unref();
   }
 
+  /** If this process belongs to a handler of the peer, this is the number of that run. */
+  get handlerRun(): number | undefined {
+    const { HEARSAY_PEER, HEARSAY_PEER_RUN } = process.env;
+    return (HEARSAY_PEER === this.address && Number(HEARSAY_PEER_RUN)) || undefined;
+  }
+
   /** The peer itself comes first. */
   members(): Promise<MemberInfo[]> {
     return this.request('members', {});
@@ -129,9 +142,11 @@ export class ControlClient {
 
   async publish(
     content: string | Uint8Array,
-    { topic, timeoutMs, receipts, onProgress }: PublishOptions & Params<'publish'> = {},
+    options: PublishOptions & Params<'publish'> = {},
   ): Promise<PublishResult> {
-    return this.request('publish', { ...bodyOf(content), topic, timeoutMs, receipts }, onProgress);
+    const { topic, timeoutMs, receipts, waitsForTurn: waits, onProgress } = options;
+    const params = { ...bodyOf(content), topic, timeoutMs, receipts, waits, run: this.handlerRun };
+    return this.request('publish', params, onProgress);
   }
 
   async ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
@@ -160,9 +175,10 @@ export class ControlClient {
   /** Resolves when the peer reports its events. They come until the connection ends. */
   monitor(
     listener: (event: AgentEvent) => void,
+    only?: Only,
   ): Promise<{ topics: readonly string[]; patterns?: readonly string[] }> {
     this.onEvent = listener;
-    return this.request('monitor', { gaps: true });
+    return this.request('monitor', { gaps: true, only });
   }
 
   /** Resolves when the listener has got the present entries. */
@@ -172,16 +188,22 @@ export class ControlClient {
   }
 
   /** Resolves when the peer has left the network and closed its socket. */
-  async leave(onLoss?: (lost: Loss) => void): Promise<Loss | undefined> {
-    const { lost } = await this.request<'leave', { lost?: Loss }>('leave', {});
-    if (lost !== undefined) onLoss?.(lost);
-    if (this.endReason !== undefined) return lost;
+  async leave(onResult?: (result: Left) => void): Promise<Left> {
+    const result = await this.request<'leave', Left>('leave', {});
+    onResult?.(result);
+    if (this.endReason !== undefined) return result;
     // No result comes for this ID, so it ends with the connection or with the peer's silence.
     const end = await new Promise<ControlError>((reject) => {
       this.pending.set('end', { resolve: () => {}, reject });
     });
     if (end.code === 'TIMEOUT') throw asUnconfirmed(end);
-    return lost;
+    return result;
+  }
+
+  /** The peer waits for its handlers, so a handler must not wait until the peer has left. */
+  async beginToLeave(): Promise<void> {
+    this.request('leave', {}).catch(() => {});
+    await this.request('ping', {});
   }
 
   /** Stops reading events until `ready` resolves, for a listener whose output is full. */
@@ -208,7 +230,7 @@ export class ControlClient {
       this.socket.write(encodeLine({ id: this.lastId, method, params }));
       // A written request cannot be taken back: a stopped peer reads it when it continues.
       const fail = (error: ControlError) => {
-        const isRefusal = this.endReason === undefined && error.code !== 'CLOSED';
+        const isRefusal = this.endReason === undefined;
         reject(isRefusal || !actions.includes(method) ? error : asUnconfirmed(error));
       };
       this.pending.set(this.lastId, { resolve, reject: fail, onUpdate });

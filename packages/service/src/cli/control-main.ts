@@ -3,7 +3,7 @@
 import { repeatable } from '@hearsay/common/options/builders';
 import { mergeTags, parseTag, tagsProblem, unless } from '@hearsay/common/options/profile';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { lossText } from '../handover/loss-text.js';
+import { lossText, unfinishedText } from '../handover/loss-text.js';
 import { ask } from './ask.js';
 import { ControlError } from './control-client.js';
 import { controlCommand, exitCodes, tagTexts } from './control-command.js';
@@ -45,6 +45,7 @@ const leave = controlCommand(
     name: 'hearsay leave',
     summary: 'Makes a running peer leave the network and end. Members list it as left, not dead.',
     acts: true,
+    incomplete: 'the peer has left before it had finished its messages',
     examples: {
       'hearsay leave': 'the only peer on this machine',
       'hearsay leave --peer 6001': 'one of several',
@@ -54,11 +55,18 @@ const leave = controlCommand(
   async ({ json }, { cli, connect, tell }) => {
     const client = await connect();
     const { name, address } = await client.greeting;
-    const lost = await client.leave();
+    if (client.handlerRun !== undefined) {
+      await client.beginToLeave();
+      if (json) cli.printJson({ name, address, status: 'leaving' });
+      else cli.print([printable(`${name} leaves when its handlers have finished`)]);
+      return exitCodes.done;
+    }
+    const { lost, unfinished } = await client.leave();
     if (lost !== undefined) tell(`${lossText(lost)}: see the peer's log`);
-    if (json) cli.printJson({ name, address, status: 'left', lost });
+    if (unfinished) tell(`${unfinishedText(unfinished)}: raise its --close-timeout`);
+    if (json) cli.printJson({ name, address, status: 'left', lost, unfinished });
     else cli.print([printable(`${name} has left`)]);
-    return exitCodes.done;
+    return unfinished ? exitCodes.incomplete : exitCodes.done;
   },
 );
 

@@ -41,18 +41,19 @@ export const monitor = controlCommand(
   async ({ wanted, patterns, json }, { cli, connect, tell }) => {
     const client = await connect();
     const isWanted = coveredBy({ topics: wanted, patterns });
+    const only = wanted.length + patterns.length > 0 ? { topics: wanted, patterns } : undefined;
     const subscribed = await client.monitor((event) => {
       const isShown =
         event.event === 'gap'
           ? !event.gap.exact || Object.keys(event.gap.topics).some(isWanted)
           : event.event === 'message' && isWanted(event.message.topic ?? '');
-      if (wanted.length + patterns.length > 0 && !isShown) return;
+      if (only !== undefined && !isShown) return;
       const time = new Date().toISOString();
       const shown = eventToJson(event);
       if (json) cli.printJson({ time, ...shown });
       else cli.print([printable(`${time.replace('T', ' ')} ${shown.event} ${describe(shown)}`)]);
       pauseWhileOutputIsFull(client);
-    });
+    }, only);
     for (const pattern of patterns) await client.request('monitor', { pattern });
     const isSubscribed = coveredBy(subscribed);
     const topic = wanted.find((one) => !isSubscribed(one));

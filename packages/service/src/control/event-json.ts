@@ -43,7 +43,7 @@ export function eventLine(event: AgentEvent): Uint8Array {
   ]);
 }
 
-function isText(data: Uint8Array): boolean {
+export function isText(data: Uint8Array): boolean {
   return isUtf8(data) && !piecesOf(data).some((one) => binaryPattern.test(one.toString('latin1')));
 }
 

@@ -22,10 +22,7 @@ export const CONTROL_LIMITS = {
   requestBytesMax: 25_165_824,
   /** Bytes of the unfinished requests of all clients together. */
   unfinishedBytesMax: 67_108_864,
-  /** Requests of one client that wait for their result. */
-  requestsMax: 64,
-  /** Lines and bytes that wait for one client to read them. */
-  unreadLinesMax: 10_000,
+  /** Bytes of results, changes and other events that wait for one client to read them. */
   unreadBytesMax: 67_108_864,
 } as const;
 
@@ -49,6 +46,12 @@ const text = { type: 'string', check: is.text };
 const number = { type: 'number', check: (value: unknown) => typeof value === 'number' };
 const boolean = { type: 'boolean', check: is.boolean };
 const tags = { type: 'object', check: isObject as is.Check<Tags> };
+const names = is.where(is.listOf(is.text), ({ length }) => length <= 256);
+const only = {
+  type: 'object with up to 256 "topics" and "patterns"',
+  check: is.objectOf({ topics: names, patterns: names }),
+};
+export type Only = is.Checked<typeof only.check>;
 const json = { type: 'value', check: (_value: unknown): _value is unknown => true };
 
 /** A request must have exactly one of the parameters that are marked in this way. */
@@ -58,12 +61,19 @@ const content = { text: main(text), base64: main(text) };
 const parameters = {
   ping: {},
   members: {},
-  publish: { ...content, timeoutMs: number, topic: text, receipts: boolean },
+  publish: {
+    ...content,
+    timeoutMs: number,
+    topic: text,
+    receipts: boolean,
+    waits: boolean,
+    run: number,
+  },
   ask: { text: main(text), tags, timeoutMs: number },
   request: { member: text, tags, ...content, timeoutMs: number },
   setTags: { tags: main(tags) },
   // A client gets gaps only if it asks for them.
-  monitor: { gaps: boolean, pattern: text },
+  monitor: { gaps: boolean, pattern: text, only },
   leave: {},
   forget: { address: main(text) },
   mapList: { map: text, key: text },

@@ -104,7 +104,7 @@ export class Delivery {
         reader.delivered();
       } else if (refused && !isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
-      if (entry.wantsReceipt && context.life.takesWork)
+      if (entry.wantsReceipt && context.life.takesMessages)
         receipts = withReceipt(receipts, index, error);
     }
     if (run?.messages.length) table.deliver(run);

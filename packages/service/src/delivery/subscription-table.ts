@@ -41,6 +41,7 @@ const recentMs = 500;
 /** Each pattern is compared with each prefix of an outline, so their number needs a bound. */
 const prefixesMax = 64;
 const additionsMax = 1_024;
+const listedKeysMax = 500;
 
 const none: readonly never[] = [];
 
@@ -190,6 +191,12 @@ export class SubscriptionTable {
     return this.live.lists.flatMap(
       (some) => some.find(({ isLeaving }) => !isLeaving)?.selector ?? [],
     );
+  }
+
+  /** The keys of all that the program gets, unless this peer has too many to list them often. */
+  get programKeys(): string[] | undefined {
+    if (this.own.size > listedKeysMax) return undefined;
+    return ['', ...this.live.lists.flatMap((all) => all.find(this.isOfProgram)?.key ?? [])];
   }
 
   /** The name of a key, which for a hash is known only if it has a subscriber here. */

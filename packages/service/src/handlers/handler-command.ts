@@ -18,15 +18,22 @@ const variableBytesMax = 16_384;
  * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
  * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
  */
-export function commandFor(text: string, event: HandledEvent, self: OwnPeer): ShellCommand {
+export function commandFor(
+  text: string,
+  event: HandledEvent,
+  self: OwnPeer,
+  run: number,
+): ShellCommand {
   const json = event.event === 'change' ? event : eventToJson(event, variableBytesMax);
   const { event: name, ...subjects } = json;
-  // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
+  // `hearsay publish` and the like take HEARSAY_PEER for `--peer`. HEARSAY_PEER_RUN tells that
+  // peer which handler calls it.
   const all = {
     event: name,
     peer: self.address,
     peerName: self.name,
     peerClosedBy: self.closedBy,
+    peerRun: run,
     ...subjects,
   };
   const message = event.event === 'message' ? event.message : undefined;

@@ -1,36 +1,38 @@
 /**
- * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
- * run side by side. They have a limit of their own, so that a slow deployment delays no answer.
+ * Runs the commands of `--on`. A handler gets its events one at a time and in order, and the events
+ * of one member keep their order across all handlers. Only queries run side by side. They have a
+ * limit of their own, so that a slow deployment delays no answer.
  *
- * A closing peer lets the handlers of queries finish while their askers wait. It ends the others.
+ * A handler of messages is a reader, for which the publishers wait. Nothing can slow the other
+ * events down, so their queues have a bound.
+ *
+ * A closing peer lets the handlers finish the events that they have.
  *
  * Entries that a peer restores from its data file do not trigger a handler for `change`.
  */
 
-import { TextDecoder } from 'node:util';
-import type { Query } from '@hearsay/common/api';
+import type { MemberInfo, Query } from '@hearsay/common/api';
 import type { OutputStream, Shell } from '@hearsay/common/node/shell';
 import type { Handler } from '@hearsay/common/options/handler';
 import { closedBy } from '@hearsay/common/options/node-options';
+import { pluralize } from '@hearsay/common/pluralize';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
 import { changeToJson } from '../control/protocol.js';
 import type { HostContext } from '../host-context.js';
-import { type Content, Unread, type UnreadQueue } from '../memory/unread.js';
+import type { Entry, Reader } from '../memory/reader.js';
 import { memoryOfText } from '../text-memory.js';
 import type { Reply } from '../types.js';
+import { keyOf } from '../wire/topic-key.js';
 import { commandFor, type HandledEvent, type OwnPeer } from './handler-command.js';
+import { HandlerOutput, OUTPUT_LIMITS } from './handler-output.js';
 
 export const HANDLER_LIMITS = {
-  /** Events that wait for one handler: a `join` for each member of the largest network. */
+  /** Events other than messages for one handler: a `join` for each member of the largest network. */
   waitingEventsMax: 4_096,
   /** Each handler allows this much memory in the share `unread`, as long as the budget has room. */
   waitingBytesMax: 67_108_864,
-  /** What is logged of one run, for each of its two streams. An answer may have more bytes. */
-  outputBytesMax: 65_536,
-  outputLinesMax: 200,
-  lineCharactersMax: 1_000,
 } as const;
 
 /** An event's objects take about this much memory besides its texts. */
@@ -38,7 +40,6 @@ const eventBytes = 500;
 
 interface Job {
   readonly event: HandledEvent;
-  readonly content: Content;
   readonly arrivedMs: number;
   readonly asker: Asker | undefined;
 }
@@ -51,9 +52,9 @@ interface Asker {
 }
 
 /** Each handler has its own queue, so that one that hangs costs the others no event. */
-interface Queue extends UnreadQueue {
+interface Queue {
   readonly handler: Handler;
-  readonly jobs: Job[];
+  readonly jobs: Reader<Job>;
   /** This counts the events that were dropped since the last record about one. */
   unlogged: number;
 }
@@ -65,7 +66,8 @@ export class Handlers {
   private readonly runs = new Map<() => void, Queue>();
   private readonly askers = new Set<Asker>();
   private readonly dropRecords = new TokenBucket(20, 1);
-  private readonly unread: Unread;
+  /** The jobs about members that wait or run, oldest first. */
+  private readonly memberJobs = new Set<Job>();
   private lastNumber = 0;
   private isStopped = false;
 
@@ -76,22 +78,16 @@ export class Handlers {
   ) {
     const handlers = peer.settings.on;
     this.self = { ...agent.self, closedBy: closedBy(peer.settings) };
-    this.unread = new Unread(agent.memory, peer.timers);
-    const { share } = this.unread;
+    const { unread: share } = agent.memory.shares;
     share.bytesMax = Math.max(share.bytesMax, handlers.length * HANDLER_LIMITS.waitingBytesMax);
-    this.queues = handlers.map((handler) => {
-      const reason = 'not run: too many events wait for this handler';
-      const dropOldest = () => this.drop(queue, this.takeOldest(queue), reason);
-      const queue: Queue = { handler, jobs: [], unlogged: 0, dropOldest };
-      return queue;
-    });
-    const hasJobs = () => this.queues.some(({ jobs }) => jobs.length > 0);
-    share.owners.push(() => (hasJobs() ? Infinity : 0));
+    this.queues = handlers.map((handler) => this.queueFor(handler));
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply, bytesMax) => this.answer(query, reply, bytesMax));
     agent.life.workListeners.add(() => this.startWaiting());
     agent.life.work.add({
-      isRunning: () => this.askers.values().some(({ endMs }) => peer.runtime.monotonicMs() < endMs),
+      isRunning: () => this.isRunning,
+      readsMessages: () => handlers.some(({ event }) => event === 'message'),
+      end: () => this.unfinished,
     });
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();
@@ -110,6 +106,38 @@ export class Handlers {
     }
   }
 
+  private queueFor(handler: Handler): Queue {
+    const { event, filter } = handler;
+    const reason = 'not run: too many events wait for this handler';
+    const jobs = this.agent.flow.readers.create<Job>({
+      keys: () => (filter === undefined ? this.agent.table.programKeys : [keyOf(filter)]),
+      echo: true,
+      dropOldest: () => this.drop(queue, jobs.remove(jobs.oldest as Entry<Job>), reason),
+    });
+    jobs.isWaitedFor = event === 'message';
+    const queue = { handler, jobs, unlogged: 0 };
+    return queue;
+  }
+
+  /** The handler of a query counts only while its asker waits. */
+  private get isRunning(): boolean {
+    const nowMs = this.peer.runtime.monotonicMs();
+    const isAwaited = this.askers.values().some(({ endMs }) => nowMs < endMs);
+    return isAwaited || this.queues.some((queue) => this.openCountOf(queue) > 0);
+  }
+
+  private openCountOf(queue: Queue): number {
+    if (queue.handler.event === 'query') return 0;
+    return queue.jobs.length + Number(this.runs.values().some((one) => one === queue));
+  }
+
+  private get unfinished(): string[] {
+    return this.queues.flatMap((queue) => {
+      const count = this.openCountOf(queue);
+      return count > 0 ? `${pluralize(count, 'event')} of the handler ${queue.handler.on}` : [];
+    });
+  }
+
   /** Ends all commands. The peer calls this before it writes its last record. */
   stop(): void {
     this.isStopped = true;
@@ -117,7 +145,7 @@ export class Handlers {
     for (const queue of this.queues) {
       queue.unlogged += Math.max(0, queue.jobs.length - 1);
       let last: Job | undefined;
-      while (queue.jobs.length > 0) last = this.takeOldest(queue);
+      while (queue.jobs.length > 0) last = queue.jobs.take();
       if (last !== undefined) this.recordDrop(queue, last, 'not run: the peer has ended');
     }
   }
@@ -148,28 +176,26 @@ export class Handlers {
     return true;
   }
 
-  /** A full queue drops its oldest event, because the newest configuration is what counts. */
+  /** A full queue drops its oldest event, because the newest state is what counts. */
   private add(queue: Queue, event: HandledEvent, asker?: Asker): void {
-    if (this.isStopped) return;
-    if (queue.jobs.length >= HANDLER_LIMITS.waitingEventsMax) queue.dropOldest();
-    const content =
-      event.event === 'message'
-        ? this.unread.addMessage(queue, event.message)
-        : this.unread.addEvent(queue, event, eventBytes + memoryOfText(JSON.stringify(event)));
-    queue.jobs.push({ event, content, arrivedMs: this.peer.runtime.monotonicMs(), asker });
-    this.unread.makeRoom();
+    const { jobs } = queue;
+    const { life } = this.agent;
+    const isOwed = event.event === 'message' || event.event === 'gap';
+    if (this.isStopped || !(asker || (isOwed ? life.takesMessages : life.takesWork))) return;
+    const job = { event, arrivedMs: this.peer.runtime.monotonicMs(), asker };
+    if ('member' in event) this.memberJobs.add(job);
+    if (event.event === 'message') jobs.addMessage(job, event.message);
+    else {
+      if (jobs.length >= HANDLER_LIMITS.waitingEventsMax) jobs.terms.dropOldest?.();
+      jobs.add(job, event, eventBytes + memoryOfText(JSON.stringify(event)));
+    }
     this.startWaiting();
   }
 
-  private takeOldest(queue: Queue): Job {
-    const job = queue.jobs.shift() as Job;
-    this.unread.remove(queue, job.content);
-    return job;
-  }
-
   private startWaiting(): void {
+    if (this.isStopped || this.agent.life.phase === 'closing') return;
     for (let queue = this.nextQueue(); queue !== undefined; queue = this.nextQueue()) {
-      const job = this.takeOldest(queue);
+      const job = queue.jobs.take() as Job;
       const waitedMs = this.peer.runtime.monotonicMs() - job.arrivedMs;
       if (job.event.event === 'query' && waitedMs >= job.event.query.timeoutMs) {
         this.drop(queue, job, 'not run: the query has expired while other handlers ran');
@@ -185,13 +211,22 @@ export class Handlers {
     const isForQueries = ({ handler }: Queue) => handler.event === 'query';
     const running = [...this.runs.values()];
     const ready = this.queues.filter((queue) => {
+      const job = queue.jobs.oldest?.item;
       const rivals = running.filter((one) => isForQueries(one) === isForQueries(queue));
       if (queue.handler.event === 'message' && this.agent.life.lacksMaps) return false;
-      if (queue.jobs.length === 0 || rivals.length >= handlersMax) return false;
-      return isForQueries(queue) || !rivals.includes(queue);
+      if (job === undefined || rivals.length >= handlersMax) return false;
+      return isForQueries(queue) || (!rivals.includes(queue) && this.isNextOfMember(job));
     });
-    const sinceMs = ({ jobs }: Queue) => (jobs[0] as Job).arrivedMs;
-    return ready.sort((a, b) => sinceMs(a) - sinceMs(b))[0];
+    const serialOf = ({ jobs }: Queue) => jobs.oldest?.serial ?? 0;
+    return ready.sort((a, b) => serialOf(a) - serialOf(b))[0];
+  }
+
+  /** The handlers of one event may run side by side. */
+  private isNextOfMember({ event }: Job): boolean {
+    if (!('member' in event)) return true;
+    const isOfMember = (one: Job) =>
+      'member' in one.event && isSame(one.event.member, event.member);
+    return this.memberJobs.values().find(isOfMember)?.event === event;
   }
 
   private start(queue: Queue, job: Job): void {
@@ -202,12 +237,12 @@ export class Handlers {
     const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
     const { asker } = job;
     const outputOf = (stream: OutputStream, keptBytes = 0) =>
-      new HandlerOutput(Math.max(keptBytes, HANDLER_LIMITS.outputBytesMax), (text) =>
+      new HandlerOutput(Math.max(keptBytes, OUTPUT_LIMITS.bytesMax), (text) =>
         runtime.record({ event: 'handler-output', on, run: number, stream, text }),
       );
     const output = { stdout: outputOf('stdout', asker?.bytesMax), stderr: outputOf('stderr') };
     const answer = (error: string | undefined) =>
-      asker?.reply({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+      asker?.reply(error ? { text: output.stdout.text.trimEnd(), error } : output.stdout.answer);
     let exceededLimit: string | undefined;
     const endAtLimit = (problem: string) => {
       if (exceededLimit !== undefined) return;
@@ -218,6 +253,8 @@ export class Handlers {
     };
     const finish = (reason: string | undefined) => {
       this.runs.delete(abandon);
+      this.memberJobs.delete(job);
+      this.agent.shellReaders.delete(number);
       cancelTimeout();
       output.stdout.end();
       output.stderr.end();
@@ -230,7 +267,7 @@ export class Handlers {
     const cancelTimeout = this.shell.after(timeoutMs, () =>
       endAtLimit(`timed out after ${timeoutMs / 1_000} s (--handler-timeout)`),
     );
-    const child = this.shell.start(commandFor(command, job.event, this.self), {
+    const child = this.shell.start(commandFor(command, job.event, this.self, number), {
       output: (stream, bytes) => {
         const wantsMore = output[stream].add(bytes);
         if (asker !== undefined && output.stdout.bytes > asker.bytesMax)
@@ -247,9 +284,11 @@ export class Handlers {
       finish('ended with the peer');
     };
     this.runs.set(abandon, queue);
+    if (job.event.event === 'message') this.agent.shellReaders.set(number, queue.jobs);
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {
+    this.memberJobs.delete(job);
     job.asker?.reply({ text: '', error: reason, declined: true });
     if (this.dropRecords.take(this.peer.runtime.monotonicMs())) this.recordDrop(queue, job, reason);
     else queue.unlogged += 1;
@@ -264,57 +303,9 @@ export class Handlers {
   }
 }
 
-/** Keeps the first bytes of one output stream of a command, and logs them line by line. */
-class HandlerOutput {
-  /** This is all that has arrived, up to the limit. */
-  text = '';
-  bytes = 0;
-  private readonly decoder = new TextDecoder();
-  private lineStart = 0;
-  private lines = 0;
-  private isCut = false;
-
-  constructor(
-    private readonly bytesMax: number,
-    private readonly log: (line: string) => void,
-  ) {}
-
-  /** @returns whether more is wanted. */
-  add(chunk: Uint8Array): boolean {
-    const { bytesMax } = this;
-    if (this.bytes > bytesMax) return false;
-    const kept = chunk.subarray(0, bytesMax - this.bytes);
-    this.text += this.decoder.decode(kept, { stream: true });
-    this.bytes += chunk.length;
-    if (!this.isCut) this.logUpTo(this.text.lastIndexOf('\n') + 1);
-    if (this.bytes <= bytesMax) return true;
-    this.end();
-    this.logCut();
-    return false;
-  }
-
-  /** Logs a last line without a line end. */
-  end(): void {
-    this.logUpTo(this.text.length);
-  }
-
-  private logUpTo(end: number): void {
-    const { outputLinesMax, lineCharactersMax } = HANDLER_LIMITS;
-    if (end <= this.lineStart || this.isCut) return;
-    const lines = this.text.slice(this.lineStart, end).split(/\r?\n/);
-    this.lineStart = end;
-    for (const line of lines.filter((one) => one !== '')) {
-      if (this.lines === outputLinesMax) return this.logCut();
-      this.lines += 1;
-      this.log(line.length > lineCharactersMax ? `${line.slice(0, lineCharactersMax)}…` : line);
-    }
-  }
-
-  private logCut(): void {
-    if (this.isCut) return;
-    this.isCut = true;
-    this.log('(further output is not logged: redirect it to a file)');
-  }
+/** A member may return at another address, and a script may know it by either. */
+function isSame(one: MemberInfo, other: MemberInfo): boolean {
+  return one.address === other.address || one.name === other.name;
 }
 
 function subjectOf(event: HandledEvent): string {

@@ -11,8 +11,9 @@ import { ended } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
 import type { ClassicNeighbors } from '../members/classic-neighbors.js';
-import type { PublishQueue } from '../publishing/publish-queue.js';
+import type { PendingMessages } from '../publishing/pending-messages.js';
 import type { Queries } from '../queries/queries.js';
+import type { RoundTrips } from '../streams/round-trips.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import { historyDelayMs } from '../streams/stream-table.js';
@@ -53,6 +54,8 @@ export class Handover {
   readonly closingMembers: ClosingMembers;
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
+  /** The present round of the handover that accompanies the work in hand. */
+  private early: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
   /** This peer's messages up to this one were flushed, so a further flush need not copy them. */
   private flushed = 0;
@@ -63,7 +66,8 @@ export class Handover {
   constructor(
     private readonly context: ServiceContext,
     private readonly streams: Streams,
-    private readonly queue: PublishQueue,
+    private readonly queue: PendingMessages,
+    private readonly roundTrips: RoundTrips,
     private readonly classic: ClassicNeighbors,
     queries: Queries,
     private readonly usedMaps: () => Maps | undefined,
@@ -80,12 +84,23 @@ export class Handover {
   close(timeoutMs: number, done: HandoverDone): void {
     this.context.life.close(timeoutMs, {
       announce: () => this.announce(),
+      takeLastMessages: (done) => this.roundTrips.takeLastMessages(done),
+      handOverEarly: () => this.handOverEarly(),
       handOver: (leftMs) => this.handOver(leftMs, done),
     });
   }
 
   private announce(): void {
     this.closingMembers.tell([...this.streams.links.open.values()]);
+  }
+
+  /** The work may publish and write more, so a new round begins when the last one is complete. */
+  private handOverEarly(): void {
+    const { nowMs } = this;
+    const wait = this.early ?? this.newWait(true, Infinity);
+    const loss = this.advance(wait, this.heirs);
+    const isComplete = loss === undefined && !wait.isCopying;
+    this.early = isComplete && nowMs >= wait.startMs + repeatMsMax ? undefined : wait;
   }
 
   private handOver(timeoutMs: number, done: HandoverDone): void {
@@ -100,12 +115,16 @@ export class Handover {
     context.turn.end();
   }
 
-  private begin(isClose: boolean, timeoutMs: number, done: HandoverDone): Wait {
-    const { queue, maps, context } = this;
+  private newWait(isClose: boolean, timeoutMs: number): Wait {
     const startMs = this.nowMs;
     const times = { startMs, endMs: startMs + timeoutMs, repeatMs: startMs + repeatMsMin };
-    const entries = maps?.handOver() ?? (() => 0);
-    const wait: Wait = { isClose, ...times, queued: queue.countDown(), entries, isCopying: false };
+    const entries = this.maps?.handOver() ?? (() => 0);
+    return { isClose, ...times, queued: this.queue.countDown(), entries, isCopying: false };
+  }
+
+  private begin(isClose: boolean, timeoutMs: number, done: HandoverDone): Wait {
+    const { context } = this;
+    const wait = this.newWait(isClose, timeoutMs);
     let loss: Loss | undefined;
     const isOver = (nowMs: number) => {
       if (isClose) this.announce();
@@ -188,7 +207,8 @@ export class Handover {
     const { context, streams, maps } = this;
     const { limits } = context.peer;
     const waitedMs = this.nowMs - wait.startMs;
-    if (isLast(heirs) && wait.queued() === 0) return true;
+    // A neighbor that closes too may still be taking the last messages.
+    if (isLast(heirs) && wait.queued() === 0) return !streams.isSending;
     if (loss !== undefined) {
       this.prepareFor(loss, waitedMs, wait.endMs - this.nowMs);
       return false;
@@ -203,7 +223,7 @@ export class Handover {
     if (isNeeded && streams.table.unknownTo(heirs.staying).length > 0) return false;
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.
-    if (streams.own?.unsentBytes) return false;
+    if (streams.isSending) return false;
     const answers = heirs.staying.map(({ link }) => this.closingMembers.hasAnswered(link));
     return (
       !answers.includes(false) || waitedMs >= (answers.includes(true) ? answerMs : limits.stallMs)

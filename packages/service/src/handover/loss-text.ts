@@ -6,6 +6,10 @@ export function lossText(loss: Loss): string {
   return `no member that stays has acknowledged ${amountText(loss)}`;
 }
 
+export function unfinishedText(unfinished: readonly string[]): string {
+  return `the peer has closed before it had finished ${unfinished.join(', ')}`;
+}
+
 export function amountText({ messages, entries }: Loss): string {
   const parts = [
     messages > 0 && pluralize(messages, 'message'),

@@ -65,7 +65,7 @@ export class Link implements FrameHandler {
   /** The bounds of that start if any clock may be wrong. The neighbor's greeting sets both. */
   start: Start | undefined;
   wantsHistory = false;
-  /** When the neighbor last showed that it takes messages. */
+  /** When the neighbor last showed that it takes messages. Invariant: it only grows. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
   /** When the neighbor last said that bytes reach it. */
   readMs = Number.NEGATIVE_INFINITY;
@@ -307,6 +307,11 @@ export class Link implements FrameHandler {
     // A neighbor whose listener is stuck still reads the maps, which is no reason to wait for it.
     if (read.isBusy !== true) this.acknowledgedMs = this.readMs;
     this.pacer.confirmed(read);
+  }
+
+  /** The neighbor's readers have worked at this time, so it will take more messages. */
+  progressed(atMs: number): void {
+    this.acknowledgedMs = Math.max(this.acknowledgedMs, atMs);
   }
 
   /** All bytes that were read from the neighbor, including those of an incomplete frame. */

@@ -15,6 +15,7 @@
 import type { MemoryShare } from '@hearsay/common/api';
 import { sumOf } from '@hearsay/common/averages';
 import type { Limits } from '@hearsay/common/limits';
+import { serviceOptions } from '@hearsay/common/options/service-options';
 import { invariant } from '../invariant.js';
 
 const mebibyte = 1_048_576;
@@ -36,16 +37,19 @@ interface Terms {
 
 /** docs/reference/limits.md has this table for users. */
 export function shareTermsFor(retentionBytes: number): Record<MemoryShare, Terms> {
+  // A user who lowers the retention wants a small process. Four of the largest messages may wait.
+  const isLowered = retentionBytes < serviceOptions.retentionBytes.fallback;
+  const outgoingBytesMax = retentionBytes + Math.max(retentionBytes, 64 * mebibyte);
   return {
     /** The oldest batch is evicted, and a subscriber that lacks it gets a gap (`Retention`). */
     retained: { bytesMax: retentionBytes, reserve: 12 * mebibyte },
-    /** `publish` is refused (`PublishQueue`). */
-    outgoing: { isBacklog: true },
+    /** `publish` is refused (`Flow`, `PendingMessages`). */
+    outgoing: { isBacklog: true, ...(isLowered && { bytesMax: outgoingBytesMax }) },
     /** A call that needs answers is refused (`Agent`, `Receipts`). */
     requests: { isBacklog: true },
     /** Large messages arrive one at a time, and their other senders wait (`Transfers`). */
     incoming: { bytesMax: 64 * mebibyte, isBacklog: true },
-    /** The senders wait for a reader that keeps up, and any other loses messages (`Unread`). */
+    /** The senders wait for a reader that makes progress, and any other loses items (`Readers`). */
     unread: { bytesMax: 64 * mebibyte, isBacklog: true },
     /** Further requests are refused from half of it on, so that answers have room (`Queries`). */
     responding: { isBacklog: true },

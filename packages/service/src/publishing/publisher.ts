@@ -1,6 +1,6 @@
 /**
  * Checks and sends one message of this peer, and collects its receipts if they are wanted. Between
- * `check` and `send`, a message may wait in the `PublishQueue`.
+ * `check` and `send`, a message may be among the `PendingMessages`. `Flow` ends the call.
  *
  * A message goes into the peer's stream. A *plain* message is one short line of text without a
  * topic, and may also be flooded as the assignment's gossip (`NumberedLines`). A *large* message is
@@ -11,11 +11,12 @@ import type { PublishResult } from '@hearsay/common/api';
 import { hasUsualRate } from '@hearsay/common/limits';
 import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, success } from '@hearsay/common/result';
+import { failure } from '@hearsay/common/result';
 import { bytesOf, ended, namesAuthor, publishRefusal, refusal, tooManyCalls } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import { messageOf } from '../delivery/message-object.js';
 import type { SubscriptionTable } from '../delivery/subscription-table.js';
+import type { Flow } from '../flow/flow.js';
 import type { NumberedLines } from '../streams/numbered-lines.js';
 import type { Streams } from '../streams/streams.js';
 import { detached } from '../text-memory.js';
@@ -41,6 +42,7 @@ export class Publisher {
     private readonly receipts: Receipts,
     private readonly streams: Streams,
     private readonly lines: NumberedLines,
+    private readonly flow: Flow,
   ) {
     this.limitsAllTopics = hasUsualRate(context.peer.limits);
   }
@@ -87,6 +89,7 @@ export class Publisher {
       bytes,
       givenBytes,
       options: isUsual ? usualOptions : options,
+      caller: options.caller,
       done,
     };
     if (settings.diffusionMs !== undefined && !fitsGossip(message))
@@ -127,14 +130,15 @@ export class Publisher {
 
   /** The content of the message is not used after this call. */
   send(message: Checked): void {
-    const { context, topicLists, table, streams } = this;
+    const { context, topicLists, table, streams, flow } = this;
     const { done, name } = message;
     const isGossip = this.isGossip(message);
     const isLimited = this.limitsAllTopics || topicLists.index.hasTerms;
-    const problem = isLimited ? this.takeFromLimits(message) : undefined;
+    const problem =
+      flow.refusalOf(message) ?? (isLimited ? this.takeFromLimits(message) : undefined);
     if (problem !== undefined) return done(problem);
     if (message.wantsReceipt && !this.receipts.hasRoom) return done(tooManyCalls);
-    const receipts = message.wantsReceipt ? this.receipts.expect(message) : undefined;
+    const receipts = message.wantsReceipt ? this.receipts.expect(message, flow) : undefined;
     let sent: Sent | string;
     if (isGossip) sent = this.lines.send(message.content as string);
     else {
@@ -149,11 +153,10 @@ export class Publisher {
     if (!isGossip && context.logsMessages) this.record(message, sent);
     if (name === undefined || table.live.matching(name).length > 0)
       this.deliverToSelf(message, sent);
-    if (topicLists.budget.mustYield()) streams.own?.fillTurn();
     if (receipts !== undefined) return receipts.collect(sent);
     const { sentTo } = sent;
-    if (name === undefined && !message.isLarge) done(success({ sentTo }));
-    else done(success({ sentTo, recipients: this.receipts.recipientsOf(message).length }));
+    if (name === undefined && !message.isLarge) flow.finish(message, { sentTo });
+    else flow.finish(message, { sentTo, recipients: this.receipts.recipientsOf(message).length });
   }
 
   /** A message that is not refused counts against the limits of its topic. */

@@ -2,9 +2,10 @@
 
 import type { NamedMember } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import { failure, success } from '@hearsay/common/result';
+import { failure } from '@hearsay/common/result';
 import { ended } from '../checks.js';
 import type { ServiceContext } from '../context.js';
+import type { Flow } from '../flow/flow.js';
 import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import { nameOf } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
@@ -34,8 +35,8 @@ export class Receipts {
     return this.context.memory.shares.requests.fits(waitBytes.message);
   }
 
-  /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
-  expect(message: Checked) {
+  /** Call `collect` when the message is sent. The last receipt gives the result to `flow`. */
+  expect(message: Checked, flow: Flow) {
     const { topic, bytes, options, done } = message;
     const { context, members, answers } = this;
     const { onProgress, timeoutMs = context.peer.limits.deliveryMs } = options;
@@ -80,7 +81,8 @@ export class Receipts {
             ...unable.map((peer) => ({ ...peer, reason: unableReason })),
           ];
           const result = { sentTo: sent.sentTo, recipients, deliveredTo, missing };
-          done(context.isStopped ? unconfirmed : success(result));
+          if (context.isStopped) done(unconfirmed);
+          else flow.finish(message, result);
         },
       });
     };

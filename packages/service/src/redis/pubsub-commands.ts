@@ -92,7 +92,7 @@ const publish = (kind: Kind): Command => ({
       } else if (result.error.code !== 'CLOSED') client.reply(error(utf8Of(result.error.message)));
       // Clients send a request again after a reconnect, but not after an error.
       else client.close();
-      agent.whenProgramHasRoom(topic, () => client.resume());
+      client.resume();
     });
     return undefined;
   },

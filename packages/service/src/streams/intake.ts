@@ -15,7 +15,7 @@ import type { ServiceContext } from '../context.js';
 import type { BatchValidation } from '../delivery/batch-validation.js';
 import type { Delivery } from '../delivery/delivery.js';
 import type { StreamReader } from '../delivery/stream-reader.js';
-import type { Inflow } from '../link/inflow.js';
+import type { Acknowledgements } from '../link/acknowledgements.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
 import type { Members } from '../members/members.js';
@@ -32,7 +32,7 @@ import type { StreamTable } from './stream-table.js';
 
 interface IntakeParts {
   readonly validation: BatchValidation;
-  readonly inflow: Inflow;
+  readonly acknowledgements: Acknowledgements;
   readonly keeper: Keeper;
   readonly retention: Retention;
   readonly delivery: Delivery;
@@ -89,7 +89,7 @@ export class Intake {
   }
 
   private judge(stream: Stream, arrived: Arrived): void {
-    const { validation, inflow } = this.parts;
+    const { validation, acknowledgements } = this.parts;
     const { reader, ages } = stream;
     const { batch, bytes, link } = arrived;
     const isCopy = stream.kind === 'copy';
@@ -99,15 +99,15 @@ export class Intake {
     const validates = validation.concerns(batch, isCopy);
     arrived.isJudged = !asks && !validates;
     if (arrived.isJudged) return;
-    inflow.addUnjudged(bytes.length);
+    acknowledgements.addUnjudged(bytes.length);
     // Validators must see the batches in their order, so they do not wait for the age.
     let openCount = asks && validates ? 2 : 1;
     const finish = () => {
       openCount -= 1;
       if (openCount > 0) return;
       arrived.isJudged = true;
-      inflow.addUnjudged(-bytes.length);
-      inflow.retry();
+      acknowledgements.addUnjudged(-bytes.length);
+      acknowledgements.retry();
       this.advance(stream);
     };
     if (asks) this.askAge(stream, arrived, link, finish);
@@ -149,7 +149,7 @@ export class Intake {
       paused.delete(stream);
       this.advance(stream);
     }
-    this.parts.inflow.retry();
+    this.parts.acknowledgements.retry();
   }
 
   private commitBatch(stream: Stream, arrived: Arrived): Stored | undefined {

@@ -2,24 +2,18 @@
  * The stream that this peer writes. A single message leaves at the end of its turn. If messages
  * follow each other closely, a batch stays open while the next turns bring more, so that they share
  * one write.
- *
- * A message waits if its turn has brought much or lasted long already, or if one of its own
- * subscribers is too far behind (`Backlog`).
  */
 
-import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import { steps } from '../turn.js';
 import type { NewEntry } from '../wire/batch.js';
 import { add } from '../wire/totals.js';
 import { Timeline } from './ages.js';
-import { Backlog } from './backlog.js';
 import type { LateMembers } from './late-members.js';
 import { OpenBatch } from './open-batch.js';
 import type { Retention } from './retention.js';
 import type { Schedule } from './schedule.js';
-import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
 
@@ -27,14 +21,12 @@ import type { Stored } from './stream-log.js';
 export type SentListener = (bytes: number) => void;
 
 interface OwnStreamParts {
-  readonly senders: Senders;
   readonly retention: Retention;
   readonly schedule: Schedule;
   /** This is undefined outside of a mesh. */
   readonly lateMembers: LateMembers | undefined;
 }
 
-const recheckMs = 50;
 /** An open batch leaves when so many turns in a row have brought no message. */
 const idleTurnsMax = 3;
 /** If waiting brings no message, ever more batches leave without it, up to so many in a row. */
@@ -45,8 +37,8 @@ const closeMs = 10;
 const messagesPerReading = 16;
 
 export class OwnStream {
-  /** Whether some messages must wait. The step `room` follows when that may have changed. */
-  isFull = false;
+  /** Whether this turn has brought much or lasted long, so that the sockets need it to end. */
+  isTurnFull = false;
   /** The time of day on the latest batch. */
   sentAt = 0;
   /** The number of the next message. */
@@ -54,7 +46,6 @@ export class OwnStream {
   readonly timeline = new Timeline();
   private readonly peer: HostContext;
   private readonly batch: OpenBatch;
-  private readonly backlog: Backlog;
   private topics: Stored['topics'] = '';
   private listeners: { bytes: number; onSent: SentListener }[] = [];
   private openedMs = 0;
@@ -65,12 +56,10 @@ export class OwnStream {
   private turnBytes = 0;
   /** When this turn brought its first message. */
   private turnStartMs: number | undefined;
-  /** The bytes that were added since the stream has become full. */
-  private excessBytes = 0;
-  private readonly bufferBytes: number;
+  /** A subscriber may lack this much before the publisher waits. */
+  readonly bufferBytes: number;
   /** A small retention needs small batches, because it evicts them whole. */
   private readonly batchBytes: number;
-  private readonly timer: Timer;
 
   constructor(
     private readonly service: ServiceContext,
@@ -79,69 +68,25 @@ export class OwnStream {
   ) {
     const { peer, turn, signer } = service;
     const { limits, settings } = peer;
-    const { senders, retention } = parts;
-    const { ring } = retention.own;
+    const { ring } = parts.retention.own;
     this.peer = peer;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
     this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
     this.batch = new OpenBatch(ring, stream.author, signer && ((text) => service.signed(text)));
-    this.backlog = new Backlog(peer, senders, retention, stream, this.bufferBytes);
     turn.define(steps.batch, () => this.endTurn());
-    this.timer = peer.timers.create(() => turn.request(steps.room));
   }
 
-  // Waiting
-
-  /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
-  mustWait(topic = ''): boolean {
-    if (!this.isFull) return false;
-    const isMuch = this.excessBytes > this.parts.retention.sizeBytes / 4;
-    if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
-    return this.backlog.awaited.some(({ selection }) => selection?.mayWant(topic) !== false);
+  /** The bytes of all messages so far. */
+  get offset(): number {
+    return this.stream.log.offset + this.batch.bytes;
   }
 
-  /** A loop that computes between its calls of `publish` lets no turn end until a call waits. */
-  limitTurn(): void {
-    const { turnStartMs, batch, peer } = this;
-    const isRead = batch.count < messagesPerReading || batch.count % messagesPerReading === 0;
-    if (turnStartMs === undefined || !isRead) return;
-    if (peer.runtime.monotonicMs() > turnStartMs + peer.limits.turnMs) this.fillTurn();
-  }
-
-  /** Whether `add` may be called although the message must wait, to save it a copy. */
-  takesExcess(bytes: number): boolean {
-    const bytesMax = this.parts.retention.sizeBytes / 8;
-    return this.turnBytes < Infinity && this.excessBytes + bytes <= bytesMax;
-  }
-
-  /** Makes the publisher wait for the end of this turn, even with a long message. */
-  fillTurn(): void {
-    this.isFull = true;
-    this.turnBytes = Number.POSITIVE_INFINITY;
-    this.service.turn.request(steps.room);
-  }
-
-  get unsentBytes(): number {
-    return this.backlog.unsentBytes + this.batch.bytes;
-  }
-
-  /**
-   * Decides anew which messages must wait. @returns whether any had to until now.
-   * @param isNextForAll whether the next message has no topic, so that every member gets it.
-   */
-  checkRoom(isNextForAll: boolean): boolean {
-    const wasFull = this.isFull;
+  beginTurn(): void {
+    this.isTurnFull = false;
     this.turnBytes = 0;
     this.turnStartMs = undefined;
-    this.backlog.check(isNextForAll);
-    this.isFull = this.backlog.awaited.length > 0;
-    if (!this.isFull) this.excessBytes = 0;
-    else if (!this.timer.isSet) this.timer.after(recheckMs);
-    return wasFull;
   }
-
-  // Writing
 
   /** Copies a message into the open batch. @param bytes the size of the content. */
   add(entry: NewEntry, bytes: number, onSent?: SentListener): void {
@@ -150,7 +95,6 @@ export class OwnStream {
     const { topic = '' } = entry;
     // A long message never shares its batch.
     const roomBytes = bytes < limits.framePartBytesMax ? this.batchBytes - bytes : -1;
-    if (this.isFull) this.excessBytes += bytes;
     if (batch.count > 0 && batch.bytes > roomBytes) this.sealFull();
     if (batch.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
@@ -169,12 +113,22 @@ export class OwnStream {
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
     // The next message probably has the same size, and should not begin a batch as the turn ends.
     if (batch.bytes > roomBytes || batch.count >= limits.batchMessagesMax) this.sealFull();
+    this.limitTurn();
+  }
+
+  /** A loop that computes between its calls of `publish` lets no turn end until a call waits. */
+  private limitTurn(): void {
+    const { turnStartMs, batch, peer } = this;
+    const isRead = batch.count < messagesPerReading || batch.count % messagesPerReading === 0;
+    if (turnStartMs === undefined || !isRead || this.isTurnFull) return;
+    this.isTurnFull = peer.runtime.monotonicMs() > turnStartMs + peer.limits.turnMs;
+    if (this.isTurnFull) this.service.turn.request(steps.flow);
   }
 
   /** After a few batches the turn must end, so that a loop cannot starve the sockets. */
   private sealFull(): void {
     this.turnBytes += Math.max(this.batch.bytes, this.peer.limits.framePartBytesMax);
-    this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
+    this.isTurnFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
 
@@ -239,7 +193,7 @@ export class OwnStream {
     retention.add(retention.own, stored);
     schedule.changed(this.stream, undefined);
     lateMembers?.watch();
-    this.service.turn.request(steps.room);
+    this.service.turn.request(steps.flow);
   }
 }
 

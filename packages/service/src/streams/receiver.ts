@@ -114,11 +114,11 @@ export class Receiver {
     fields: Pick<Arrived, 'batch' | 'bytes' | 'refusals' | 'signer' | 'passed'>,
   ): void {
     const { batch, bytes, refusals, signer, passed } = fields;
-    const { inflow, intake } = this.streams;
+    const { acknowledgements, intake } = this.streams;
     const { neighbor } = link;
-    inflow.charge(link, batch.entries.length);
+    acknowledgements.charge(link, batch.entries.length);
     // The author reports its progress from the acknowledgements, so this one precedes the receipt.
-    if (batch.entries.some(wantsReceipt)) inflow.acknowledge(link);
+    if (batch.entries.some(wantsReceipt)) acknowledgements.acknowledge(link);
     // A relay's age leaves out the delays of earlier links, so only the author's tells this time.
     if (neighbor.id === stream.author) link.frameWrittenAt(batch.sentAt + ageMs);
     const arrivedMs = link.connection.lastActiveMs;

@@ -10,8 +10,8 @@
  * - `fetched` has older messages that this peer has fetched for others. They count from their
  *   publication, so that they push out no newer messages.
  *
- * The oldest batch of any shelf gives way first. Own messages that a neighbor has yet to read give
- * way last, as far as they fit into half of the retention, because no other peer may have them.
+ * The oldest batch of any shelf gives way first. But a batch is *owed* while a neighbor that makes
+ * progress lacks it, and then it stays beyond both bounds. `Flow` keeps those batches few.
  */
 
 import { sumOf } from '@hearsay/common/averages';
@@ -22,7 +22,8 @@ import type { HostContext } from '../host-context.js';
 import type { MemoryBudget } from '../memory/budget.js';
 import { steps } from '../turn.js';
 import { pagesFor, Ring } from './ring.js';
-import type { Stored } from './stream-log.js';
+import type { Lag } from './sender.js';
+import type { Stored, StreamLog } from './stream-log.js';
 
 /** The objects that describe a batch take about this much memory, and each of its topics more. */
 const batchOverheadBytes = 500;
@@ -40,8 +41,10 @@ interface Shelf {
 }
 
 export class Retention {
-  /** The memory of the messages that wait to be published, which the retention leaves to them. */
-  private reservedBytes = 0;
+  /** Whether the owed batches of other authors leave no room, so that no more should arrive. */
+  isOverfull = false;
+  /** When the neighbor that lacks the oldest of them has last made progress. */
+  relayProgressMs = Number.NEGATIVE_INFINITY;
   private readonly pages: Buffer[] = [];
   readonly own = this.newShelf();
   readonly spare = this.newShelf();
@@ -57,12 +60,14 @@ export class Retention {
 
   /**
    * @param isSpare whether a batch's author has it, and has not asked this peer to keep it.
-   * @param unsentBytes counts the own messages that wait for the neighbors that still read.
+   * @param lagIn finds the neighbor that is furthest behind in a log, and makes progress.
+   * @param onChange is called when `isOverfull` has changed.
    */
   constructor(
     private readonly service: ServiceContext,
     private readonly isSpare: (stored: Stored) => boolean,
-    private readonly unsentBytes: () => number,
+    private readonly lagIn: (log: StreamLog) => Lag | undefined,
+    private readonly onChange: () => void,
   ) {
     this.peer = service.peer;
     service.turn.define(steps.retention, () => this.evict());
@@ -73,14 +78,6 @@ export class Retention {
       this.evict();
       this.pages.length = 0;
     });
-  }
-
-  get waitingBytes(): number {
-    return this.reservedBytes;
-  }
-
-  addWaiting(bytes: number): void {
-    this.reservedBytes += bytes;
   }
 
   private newShelf(): Shelf {
@@ -112,6 +109,11 @@ export class Retention {
       this.service.turn.request(steps.retention);
   }
 
+  /** The neighbors may have been sent batches that were owed. */
+  linksRan(): void {
+    if (this.bytes > this.bytesMax) this.service.turn.request(steps.retention);
+  }
+
   /** A log has gone on without its batches. */
   dropped(): void {
     if (this.bytes > 0 && [...this.large, this.spare].some((one) => isDropped(one.batches.at(0))))
@@ -129,22 +131,15 @@ export class Retention {
     return Math.min(retained.bytesMax, this.memory.retainableBytes);
   }
 
-  /** The budget knows of the waiting messages already, but the option covers them too. */
-  private get bytesMax(): number {
-    const { retentionBytes } = this.peer.settings;
-    return Math.min(
-      this.partOf(retentionBytes, this.reservedBytes),
-      this.partOf(this.sizeBytes, 0),
-    );
-  }
-
   /** Some of the memory is left for the messages that are on their way, and for their garbage. */
-  private partOf(sizeBytes: number, waitingBytes: number): number {
+  private get bytesMax(): number {
+    const { sizeBytes } = this;
     const { sendBufferBytes, largeRetentionBytes } = this.peer.limits;
     const framesBytes = Math.min(sizeBytes / 8, sendBufferBytes);
-    const otherBytes = waitingBytes + 3 * this.largestBytes;
     const roomBytes = Math.max(0, sizeBytes - largeRetentionBytes);
-    return sizeBytes - framesBytes - Math.min(roomBytes, otherBytes + 8 * sendBufferBytes);
+    return (
+      sizeBytes - framesBytes - Math.min(roomBytes, 3 * this.largestBytes + 8 * sendBufferBytes)
+    );
   }
 
   /** The newest batch stays for its time even if it is larger than the whole retention. */
@@ -155,6 +150,7 @@ export class Retention {
       this.trim([spare], spareBytesMax),
       this.trim(large, bytesMax - Math.min(spare.bytes, spareBytesMax)),
     );
+    this.checkOverfull(bytesMax);
     // Free pages are memory too, which the other shares may need.
     if (this.sizeBytes < this.peer.settings.retentionBytes)
       this.pages.splice(pagesFor(this.peer.limits.sendBufferBytes + this.largestBytes));
@@ -163,16 +159,31 @@ export class Retention {
       this.timer.set(Math.max(endMs, this.peer.runtime.monotonicMs()) + stepMs);
   }
 
+  private checkOverfull(bytesMax: number): void {
+    const oldest = this.kept.batches.at(0);
+    const lag = oldest && this.kept.bytes > bytesMax ? this.lagIn(oldest.log) : undefined;
+    const isOverfull = oldest !== undefined && lag !== undefined && lag.batch.first <= oldest.last;
+    this.relayProgressMs = lag?.progressMs ?? Number.NEGATIVE_INFINITY;
+    if (isOverfull === this.isOverfull) return;
+    this.isOverfull = isOverfull;
+    this.onChange();
+  }
+
   /** @returns when the first of the remaining batches expires. */
-  private trim(shelves: readonly Shelf[], bytesMax: number): number {
+  private trim(shelves: readonly Shelf[], givenBytesMax: number): number {
     const { runtime, settings } = this.peer;
     const expiredMs = runtime.monotonicMs() - settings.retentionMs;
+    const isOwed = this.owedTest(givenBytesMax);
     let bytes = shelves.reduce((sum, one) => sum + one.bytes, 0);
     let count = shelves.reduce((sum, one) => sum + one.batches.length, 0);
-    const roomBytes = bytes > bytesMax ? Math.min(slack.share * bytesMax, slack.bytesMax) : 0;
-    const isContested = bytes > bytesMax && shelves.includes(this.own) && bytes > this.own.bytes;
-    const owedBytes = isContested ? Math.min(this.unsentBytes(), bytesMax / 2) : 0;
+    const isFull = bytes > givenBytesMax;
+    const roomBytes = isFull ? Math.min(slack.share * givenBytesMax, slack.bytesMax) : 0;
     for (;;) {
+      // The owed messages of this peer leave a quarter of the room to those of other authors.
+      const ownOldest = shelves === this.large && isFull ? this.own.batches.at(0) : undefined;
+      const owed = ownOldest && isOwed(this.own, ownOldest) ? this.own : undefined;
+      const bytesMax = Math.max(givenBytesMax, (owed?.bytes ?? 0) + givenBytesMax / 4);
+      const fits = bytes <= bytesMax - roomBytes || count <= 1 + (owed?.batches.length ?? 0);
       let oldest: Shelf | undefined;
       let oldestMs = Infinity;
       let firstStoredMs = Infinity;
@@ -180,31 +191,30 @@ export class Retention {
       for (const shelf of shelves) {
         const stored = shelf.batches.at(0);
         if (stored === undefined || isVoid) continue;
-        const sinceMs = this.evictionTimeOf(shelf, stored, count, owedBytes);
-        isVoid =
-          (stored.storedMs <= expiredMs && !this.isAwaited(shelf, stored)) || isDropped(stored);
+        const isExpired = stored.storedMs <= expiredMs || isDropped(stored);
+        const sinceMs = shelf === this.fetched ? stored.publishedMs : stored.storedMs;
         firstStoredMs = Math.min(firstStoredMs, stored.storedMs);
-        if (sinceMs >= oldestMs && !isVoid) continue;
+        if (!isExpired && (fits || sinceMs >= oldestMs)) continue;
+        if (isOwed(shelf, stored)) continue;
+        isVoid = isExpired;
         oldest = shelf;
         oldestMs = sinceMs;
       }
-      const fits = bytes <= bytesMax - roomBytes || count === 1;
-      if (oldest === undefined || (fits && !isVoid)) return firstStoredMs + settings.retentionMs;
+      if (oldest === undefined) return firstStoredMs + settings.retentionMs;
       bytes -= this.removeOldest(oldest, oldest === this.spare && !isVoid);
       count -= 1;
     }
   }
 
-  /** Of `count` batches, the one with the earliest time gives way. The newest stays in any case. */
-  private evictionTimeOf(shelf: Shelf, stored: Stored, count: number, owedBytes: number): number {
-    if (shelf === this.fetched) return stored.publishedMs;
-    const mayWait = shelf === this.own && owedBytes > 0 && count > shelf.batches.length + 1;
-    return mayWait && stored.log.bytesFrom(stored.first) <= owedBytes ? Infinity : stored.storedMs;
-  }
-
-  /** A publisher keeps what it has yet to send to a slow subscriber, however long that takes. */
-  private isAwaited(shelf: Shelf, { log, last }: Stored): boolean {
-    return shelf === this.own && log.bytesFrom(last + 1) < this.unsentBytes();
+  /** No window bounds flooded lines, so the owed batches of other authors need a bound here. */
+  private owedTest(bytesMax: number): (shelf: Shelf, stored: Stored) => boolean {
+    const firsts = new Map<StreamLog, number>();
+    const firstOwedIn = (log: StreamLog) => this.lagIn(log)?.batch.first ?? Infinity;
+    const keptBytesMax = bytesMax + 8 * this.peer.limits.sendBufferBytes + 2 * this.largestBytes;
+    return (shelf, stored) =>
+      (shelf === this.own || (shelf === this.kept && shelf.bytes <= keptBytesMax)) &&
+      !isDropped(stored) &&
+      firsts.getOrInsertComputed(stored.log, firstOwedIn) <= stored.last;
   }
 
   /** @param isEarly whether the author still retains the batch. @returns its cost. */

@@ -1,7 +1,7 @@
 /**
  * A round trip to the neighbors, after which they count this peer's subscribers, and this peer has
  * the messages that they had published. A single Redis server gives both for free, and its clients
- * rely on them. Delivery does not, since the streams bring each message in any case.
+ * rely on them. So does a closing peer, which takes no later messages.
  *
  * So a caller waits long only for a neighbor that concerns it: one whose messages it gets, or one
  * that is sending. Any other neighbor may be frozen, so the caller waits for it only until it has
@@ -37,6 +37,9 @@ interface Trips extends Producer {
   owed: { readonly version: number; readonly answer: Synced } | undefined;
 }
 
+/** The members whose messages a caller gets. */
+type Authors = Pick<ReadonlySet<NodeId>, 'has'>;
+
 export class RoundTrips {
   private number = 0;
   /** Whether a frame has carried the present number, so that a further call needs the next one. */
@@ -48,8 +51,7 @@ export class RoundTrips {
     private readonly streams: Streams,
   ) {}
 
-  /** @param authors the caller gets messages from these members. */
-  start(done: () => void, authors?: ReadonlyMap<NodeId, unknown>): void {
+  start(done: () => void, authors?: Authors): void {
     const { turn, peer } = this.context;
     let open = Array.from(this.streams.links.open.values(), (link) => this.tripsOf(link));
     if (open.length === 0) return done();
@@ -62,6 +64,32 @@ export class RoundTrips {
       return open.length === 0;
     };
     turn.until(isOver, Infinity, done);
+  }
+
+  /** This goes on beyond the round trip, for as long as the messages of an answer keep arriving. */
+  takeLastMessages(done: () => void): void {
+    const { turn, peer } = this.context;
+    const { table, links, transfers } = this.streams;
+    const authors = new Set(table.values().map(({ stream }) => stream.author));
+    const marks = new Map<Link, { position: number; sinceMs: number }>();
+    const isArriving = (link: Link, nowMs: number) => {
+      const { answers } = this.tripsOf(link);
+      const answer = answers.at(answers.length - 1);
+      if (answer?.stream === undefined || this.hasArrived(answer)) return false;
+      const next = table.find(answer.stream)?.stream.nextToRead ?? 0;
+      const position = next + (transfers.resumeOf(answer.stream, next, link)?.[1] ?? 0);
+      const mark = marks.get(link);
+      const sinceMs = mark?.position === position && !link.isHeldBack ? mark.sinceMs : nowMs;
+      marks.set(link, { position, sinceMs });
+      turn.lookAt(sinceMs + peer.limits.stallMs);
+      return nowMs < sinceMs + peer.limits.stallMs;
+    };
+    const isOver = (nowMs: number) =>
+      ![...links.open.values()].filter((one) => isArriving(one, nowMs)).length;
+    this.start(
+      () => (links.open.size === 0 ? done() : turn.until(isOver, Infinity, done)),
+      authors,
+    );
   }
 
   receiveSync(link: Link, { number, version }: Sync): void {
@@ -119,7 +147,7 @@ export class RoundTrips {
   private continueWait(
     trips: Trips,
     number: number,
-    call: { startMs: number; nowMs: number; authors: ReadonlyMap<NodeId, unknown> | undefined },
+    call: { startMs: number; nowMs: number; authors: Authors | undefined },
   ): boolean {
     const { link, answers } = trips;
     const { startMs, nowMs, authors } = call;

@@ -58,7 +58,7 @@ export class Schedule {
   private tellPosition(next: number): void {
     for (const sender of this.senders.all) {
       const { selection } = sender;
-      if (selection === undefined || selection.interest === 'none') continue;
+      if (selection === undefined || !selection.isInterested) continue;
       if ((sender.positionIn(selection.stream) ?? next) < next) sender.hurry(selection.stream);
     }
   }

@@ -76,8 +76,8 @@ export class Selection {
   /** The last topic that the neighbor has wanted, and the revision of all members' topics then. */
   private wantedTopic: string | undefined;
   private wantedRevision = 0;
-  /** Invariant: once the neighbor has wanted a message, this stays `shown`. */
-  private pastInterest: 'none' | 'shown' = 'none';
+  /** Invariant: once the neighbor has wanted a message, this stays true. */
+  private hasWanted = false;
 
   constructor(
     private readonly parts: SelectionParts,
@@ -134,12 +134,6 @@ export class Selection {
     else if (this.due === 'counts') this.due = 'position';
   }
 
-  /** Whether the neighbor would be sent a message on this topic. */
-  mayWant(topic: string): boolean {
-    const isWhole = this.role === 'keeper' || this.nowMs < (this.wholeUntilMs ?? -Infinity);
-    return isWhole || this.version === undefined || this.isWanted(topic);
-  }
-
   readonly isWanted = (topic: string): boolean =>
     this.parts.topicLists.subscribes(this.link.neighbor.id, topic);
 
@@ -151,7 +145,7 @@ export class Selection {
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     const firstWanted = all.findIndex(this.isWanted);
-    if (firstWanted >= 0) this.pastInterest = 'shown';
+    if (firstWanted >= 0) this.hasWanted = true;
     this.wantedTopic = all[firstWanted];
     this.wantedRevision = revision;
     const wantsAll = firstWanted === 0 && all.slice(1).every(this.isWanted);
@@ -166,9 +160,9 @@ export class Selection {
   }
 
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
-  get interest(): 'shown' | 'possible' | 'none' {
-    if (this.pastInterest === 'shown' || this.version === undefined) return 'shown';
-    return this.parts.topicLists.hasTopics(this.link.neighbor.id) ? 'possible' : 'none';
+  get isInterested(): boolean {
+    if (this.hasWanted || this.version === undefined) return true;
+    return this.parts.topicLists.hasTopics(this.link.neighbor.id);
   }
 
   sentWhole(stored: Stored): void {
@@ -195,7 +189,7 @@ export class Selection {
     if (leftOut === undefined) return due === 'counts' && this.lastPass === 'uncounted';
     const isLong = leftOut.last.offset - leftOut.offset > this.parts.retention.sizeBytes / 16;
     // After a crash of this peer, the others must still know the topics that the neighbor lacks.
-    const isVaried = leftOut.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
+    const isVaried = leftOut.uncountedTopics > recentTopicsMax / 2 && this.isInterested;
     return due !== 'later' || isLong || isVaried;
   }
 

@@ -43,6 +43,11 @@ interface Cursor {
   mayBeEarly: boolean;
 }
 
+export interface Lag {
+  readonly batch: Stored;
+  readonly progressMs: number;
+}
+
 /** What the senders of all links share. */
 export interface SenderParts {
   readonly peer: HostContext;
@@ -99,6 +104,29 @@ export class Sender implements Producer {
     return this.current?.stream === stream
       ? this.current.stored.first
       : this.cursors.get(stream)?.next;
+  }
+
+  /**
+   * The first batch that the neighbor lacks, unless it has made no progress for that long. The wait
+   * for a batch begins when it is stored, or when the neighbor connects.
+   */
+  lagIn(stream: Stream, patienceMs: number): Lag | undefined {
+    const { link } = this;
+    const { log } = stream;
+    const unsent = this.unsentIn(stream);
+    const held = this.held.get(stream)?.last;
+    // A neighbor without a cursor has another source, or is about to ask.
+    const batch = log.find(unsent || (unsent === undefined && held ? held + 1 : log.first));
+    if (batch === undefined) return undefined;
+    const acknowledgedMs = unsent === undefined ? -Infinity : link.acknowledgedMs;
+    const isKnown = unsent !== undefined || held !== undefined;
+    const progressMs = Math.max(
+      acknowledgedMs,
+      link.offeredMs,
+      isKnown ? batch.storedMs : -Infinity,
+    );
+    const isWorking = this.parts.peer.runtime.monotonicMs() < progressMs + patienceMs;
+    return isWorking ? { batch, progressMs } : undefined;
   }
 
   /** Whether the neighbor is fetching the messages before its own log from this peer. */

@@ -13,7 +13,7 @@
  * - A peer asks one neighbor at a time for a stream: its source, which pushes the batches eagerly.
  *   The other neighbors are lazy, and only announce their range in `notes`.
  * - A sender stops when a window of its bytes is unacknowledged. The receiver acknowledges after a
- *   quarter of the window, unless it is busy. `Backlog` decides how long an author waits for it.
+ *   quarter of the window, unless it is busy. `Flow` decides how long an author waits for it.
  *
  * Algorithm:
  * 1. On a new link, both ends send `hello` with their start (`StartTime`), and then `notes` on
@@ -61,13 +61,13 @@ import type { ServiceContext } from '../context.js';
 import type { BatchValidation } from '../delivery/batch-validation.js';
 import type { Delivery } from '../delivery/delivery.js';
 import { SERVICE_LIMITS } from '../limits.js';
-import { Inflow } from '../link/inflow.js';
+import { Acknowledgements } from '../link/acknowledgements.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
 import { StartTime } from '../link/start-time.js';
+import type { Lane } from '../link/windows.js';
 import type { Members } from '../members/members.js';
 import type { TopicLists } from '../topic-lists/topic-lists.js';
-import { steps } from '../turn.js';
 import {
   type Hello,
   type Keep,
@@ -92,10 +92,11 @@ import { emptyPast } from './past.js';
 import { Retention } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
-import { Sender, type SenderParts } from './sender.js';
+import { type Lag, Sender, type SenderParts } from './sender.js';
 import { Senders } from './senders.js';
 import { Sources } from './sources.js';
 import { Stream } from './stream.js';
+import type { StreamLog } from './stream-log.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';
 
@@ -105,6 +106,10 @@ interface StreamsOptions {
   readonly topicLists: TopicLists;
   readonly validation: BatchValidation;
   readonly delivery: Delivery;
+  /** Whether the readers and the retention have room for more of a neighbor's frames. */
+  takesMore(link: Link, lane: Lane): boolean;
+  /** The retention has become overfull, or has room again. */
+  onRoomChanged(): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -120,7 +125,7 @@ export class Streams {
   readonly table: StreamTable;
   readonly keeper: Keeper;
   readonly intake: Intake;
-  readonly inflow: Inflow;
+  readonly acknowledgements: Acknowledgements;
   readonly transfers: Transfers;
   readonly retention: Retention;
   readonly startMs: number;
@@ -138,7 +143,7 @@ export class Streams {
 
   constructor(
     private readonly service: ServiceContext,
-    { links, members, topicLists, validation, delivery }: StreamsOptions,
+    { links, members, topicLists, validation, delivery, takesMore, onRoomChanged }: StreamsOptions,
   ) {
     const { peer, signer, memory } = service;
     this.links = links;
@@ -151,12 +156,17 @@ export class Streams {
     this.retention = new Retention(
       service,
       (stored) => this.keeper.isStillSpare(stored),
-      () => this.own?.unsentBytes ?? 0,
+      (log) => this.furthestLagIn(log, peer.limits.stuckMs),
+      onRoomChanged,
     );
-    this.inflow = new Inflow(peer, (link) => this.intake.isPaused || !this.transfers.admits(link));
+    const takesMessages = (link: Link) => !this.intake.isPaused && this.transfers.admits(link);
+    this.acknowledgements = new Acknowledgements(
+      peer,
+      (link, lane) => takesMore(link, lane) && (lane === 'maps' || takesMessages(link)),
+    );
     const mayMix = signer === undefined || closedBy(peer.settings) !== undefined;
-    this.transfers = new Transfers(service, mayMix, () => this.inflow.retry());
-    const { senders, absent, startMs, retention, inflow, transfers } = this;
+    this.transfers = new Transfers(service, mayMix, () => this.acknowledgements.retry());
+    const { senders, absent, startMs, retention, acknowledgements, transfers } = this;
     const agenda = new Agenda(service);
     const schedule = new Schedule(service, senders, agenda);
     const table = new StreamTable(
@@ -171,7 +181,7 @@ export class Streams {
     this.keeper = keeper;
     this.intake = new Intake(service, {
       validation,
-      inflow,
+      acknowledgements,
       keeper,
       retention,
       delivery,
@@ -197,10 +207,35 @@ export class Streams {
     });
   }
 
-  /** The links have sent the frames of this turn, which may have made room for the publisher. */
+  /** The links have sent the frames of this turn. */
   linksRan(): void {
     this.senderParts.frames.clear();
-    if (this.own?.isFull === true) this.service.turn.request(steps.room);
+    this.retention.linksRan();
+  }
+
+  /** A relay answers only for the neighbors whose source it is. */
+  private furthestLagIn(log: StreamLog, patienceMs: number): Lag | undefined {
+    const stream = this.find(log.key);
+    if (stream?.log !== log) return undefined;
+    let furthest: Lag | undefined;
+    for (const sender of this.senders.all) {
+      if (stream.kind !== 'own' && !sender.unsentIn(stream)) continue;
+      const lag = sender.lagIn(stream, patienceMs);
+      if (lag && lag.batch.first < (furthest?.batch.first ?? Infinity)) furthest = lag;
+    }
+    return furthest;
+  }
+
+  /** Whether a neighbor that still reads has yet to be sent some messages of this peer. */
+  get isSending(): boolean {
+    const { own } = this;
+    if (own === undefined) return false;
+    const { stream } = own;
+    const { stallMs } = this.service.peer.limits;
+    // A neighbor may have got the messages from another peer.
+    const lacks = ({ held }: Sender) => (held.get(stream)?.last ?? 0) < stream.log.next - 1;
+    const isSent = (one: Sender) => one.lagIn(stream, stallMs) === undefined;
+    return own.next > stream.log.next || this.senders.all.some((one) => lacks(one) && !isSent(one));
   }
 
   /** Begins the stream of this peer, if it has none yet. */
@@ -220,7 +255,7 @@ export class Streams {
         ? new LateMembers(peer, senders, absent, retention, stream, this.copiesOf(stream))
         : undefined;
     this.lateMembers = lateMembers;
-    this.own = new OwnStream(service, { senders, retention, schedule, lateMembers }, stream);
+    this.own = new OwnStream(service, { retention, schedule, lateMembers }, stream);
     // The neighbors would ask for it anyway, and a program may end right after its first message.
     for (const sender of this.senders.all) {
       this.introduce(stream, sender);
@@ -295,7 +330,7 @@ export class Streams {
     for (const { source } of this.table.values()) source.removed(link);
     this.lateMembers?.watch();
     this.retirement.checkSoon();
-    this.inflow.closed(link);
+    this.acknowledgements.closed(link);
     this.senderParts.agenda.eagerChanged();
   }
 

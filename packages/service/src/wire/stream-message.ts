@@ -79,6 +79,23 @@ const skipped = is.optional(
   is.objectOf({ from: is.count, topics: isOutline, ageMs: is.optional(is.count) }),
 );
 
+/** All slow readers of one member. It replaces that member's reports with a lower serial. */
+const slowReport = is.objectOf({
+  member: isAddress,
+  serial: is.count,
+  readers: is.listOf(
+    is.objectOf({
+      id: isName,
+      /** The topics and patterns that it reads. Without them, it reads all of its member's. */
+      keys: is.optional(is.listOf(is.either(is.oneOf(''), isTopicKey))),
+      /** The readers that its own calls of `publish` depend on. */
+      waitsFor: is.listOf(isName),
+      /** The time since its last progress. */
+      quietMs: is.count,
+    }),
+  ),
+});
+
 /** Each type of frame, with its fields. */
 const frames = {
   /** The first frame on a connection. Of the starts that its fields imply, the earliest counts. */
@@ -103,6 +120,7 @@ const frames = {
     /** The receiver should answer with the `ages` in this stream, from this message on. */
     wantsAges: is.optional(is.tupleOf(isName, is.count)),
     ages: is.optional(is.tupleOf(isName, is.listOf(is.tupleOf(is.count, is.count)))),
+    slow: is.optional(slowReport),
   },
   forgot: {
     streams: is.listOf(is.tupleOf<Sample>(isName, is.count, is.count, is.boolean)),
@@ -259,6 +277,7 @@ export type StreamMessage<Type extends keyof Frames = keyof Frames> = {
 export type Hello = StreamMessage<'hello'>;
 export type Want = StreamMessage<'want'>;
 export type Notes = StreamMessage<'notes'>;
+export type SlowReport = is.Checked<typeof slowReport>;
 export type Base = StreamMessage<'base'>;
 export type End = StreamMessage<'end'>;
 export type Forgot = StreamMessage<'forgot'>;

@@ -10,7 +10,7 @@ import {
   type JsonEvent,
 } from '@hearsay/service/control/protocol';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 
 /** The other end of a session. Its buffer is full after each line while it does not read. */
 class Client {
@@ -283,32 +283,71 @@ describe('a full socket', () => {
     expect([server.unfinishedBytes, records]).toEqual([200, closedFor('200 bytes together')]);
   });
 
-  test('the 65th request in flight is refused, and the others are answered', () => {
-    const { connect, run } = setUp();
+  test('any number of requests may be in flight while their memory lasts', () => {
+    const { connect, run, own } = setUp();
     const client = connect();
-    for (let id = 1; id <= 65; id += 1) client.request('members', {}, id);
-    expect(client.lines.slice(1)).toEqual([{ id: 65, ...errorOf('TOO_MANY_REQUESTS', '64') }]);
+    for (let id = 1; id <= 200; id += 1) client.request('members', {}, id);
+    own.node.agent.memory.shares.clients.bytesMax = 1;
+    expect(client.request('ping').lines.slice(1)).toEqual([
+      { id: 1, ...errorOf('TOO_MANY_REQUESTS', '200 requests') },
+    ]);
     run(10_000);
-    expect(client.lines.filter((line) => 'result' in line)).toHaveLength(64);
+    expect(client.lines.filter((line) => 'result' in line)).toHaveLength(200);
     expect(client.request('ping').last).toEqual({ id: 1, result: {} });
   });
 
-  test.each([
-    [{ unreadLinesMax: 20 }, 'over 20 lines unread'],
-    [{ unreadBytesMax: 2_000 }, 'over 2000 bytes unread'],
-  ])('a monitor that does not read is disconnected, and others miss nothing: %j', (max, reason) => {
-    const { connect, run, publish, records } = setUp(max);
+  test('a monitor that has stopped reading is disconnected, and others miss nothing', () => {
+    const { connect, run, publish, records, own } = setUp();
+    own.node.agent.memory.shares.unread.bytesMax = 10_000;
     const [stuck, reading] = [connect().request('monitor'), connect().request('monitor')];
     stuck.isReading = false;
     for (let count = 0; count < 40; count += 1) publish(`message ${count}`);
-    run(5_000);
-    expect(stuck.lines.slice(3)).toEqual([errorOf('CLOSED', reason)]);
-    expect([stuck.isEnded, records]).toEqual([true, closedFor(reason)]);
-    expect(reading.messages).toHaveLength(40);
+    run(9_000);
+    expect(stuck.isEnded).toBe(false);
+    run(2_000);
+    publish('one more');
+    run(1_000);
+    expect(stuck.lines.slice(3)).toEqual([errorOf('CLOSED', 'stopped reading')]);
+    expect([stuck.isEnded, records]).toEqual([true, closedFor('stopped reading')]);
+    expect(reading.messages).toHaveLength(41);
   });
 
-  test('a monitor that pauses within the limit gets every message in order', () => {
-    const { connect, run, publish } = setUp({ unreadLinesMax: 20, unreadBytesMax: 4_000 });
+  test('a client that leaves too many results unread is disconnected', () => {
+    const { connect, records } = setUp({ unreadBytesMax: 2_000 });
+    const client = connect();
+    client.isReading = false;
+    for (let count = 0; count < 20; count += 1) client.request('ping');
+    expect([client.isEnded, records]).toEqual([true, closedFor('over 2000 bytes unread')]);
+  });
+
+  test('a monitor of some topics is sent no other messages', () => {
+    const { connect, run, own, agent } = setUp();
+    own.node.agent.subscribe({ pattern: '*' });
+    const monitor = connect().request('monitor', { only: { topics: ['a'], patterns: ['c*'] } });
+    run(5_000);
+    for (const topic of ['a', 'b', 'cd', undefined]) agent.publish('x', { topic }, () => {});
+    run(5_000);
+    expect(monitor.messages.map(({ topic }) => topic)).toEqual(['a', 'cd']);
+  });
+
+  const wide = `[${'{},'.repeat(200_000)}1]`;
+  test.each([
+    ['mapSet', `{"map":"m","key":"k]","value":${wide}}`, 'INVALID_ENTRY'],
+    ['mapSet', `{"map":"m","key":"k","value":"${'\\"'.repeat(300_000)}"}`, 'INVALID_ENTRY'],
+    ['publish', `{"text":"\\\\","topic":${wide}}`, 'INVALID_REQUEST'],
+    ['ask', `{"text":"${'x'.repeat(600_000)}"}`, 'TEXT_TOO_LONG'],
+  ])('a long line for %s is refused without being parsed (%#)', (method, params, code) => {
+    const client = setUp().connect();
+    const parse = vi.spyOn(JSON, 'parse');
+    client.write(`{"params":${params},"method":"${method}","id":7}\n`);
+    const longest = Math.max(...parse.mock.calls.map(([text]) => text.length));
+    parse.mockRestore();
+    expect(client.last).toEqual({ id: 7, ...errorOf(code, 'too large') });
+    expect([longest < 1_000, client.isEnded]).toEqual([true, false]);
+  });
+
+  test('a monitor that pauses gets every message in order', () => {
+    const { connect, run, publish } = setUp({ unreadBytesMax: 4_000 });
     const monitor = connect().request('monitor');
     const texts = Array.from({ length: 60 }, (_, count) => `message ${count}`);
     for (const [index, text] of texts.entries()) {

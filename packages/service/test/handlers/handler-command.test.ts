@@ -24,7 +24,7 @@ test('a long message is in the input and in the file, but is not decoded for a v
   const event = messageWith(Buffer.alloc(100_000, 'a'));
   if (event.event === 'message')
     Object.defineProperty(event.message, 'text', { get: () => expect.unreachable() });
-  const { variables, input, file } = commandFor('run', event, self);
+  const { variables, input, file } = commandFor('run', event, self, 1);
   expect(variables).toMatchObject({ HEARSAY_MESSAGE_BYTES: '100000' });
   expect(variables).not.toHaveProperty('HEARSAY_MESSAGE_TEXT');
   expect(JSON.parse(`${input}`).message.text).toHaveLength(100_000);
@@ -36,7 +36,7 @@ test('the topics of a gap are left out of the variables if no process could star
     const names = Array.from({ length: count }, (_, n) => `${n}`.padEnd(200, 'x'));
     const topics = Object.fromEntries(names.map((name) => [name, 1]));
     const gap = { author: 'a', missed: count, exact: true, topics, reason: 'expired' } as const;
-    return commandFor('run', { event: 'gap', gap }, self);
+    return commandFor('run', { event: 'gap', gap }, self, 1);
   };
   expect(Object.keys(JSON.parse(`${commandWith(2).variables.HEARSAY_GAP_TOPICS}`))).toHaveLength(2);
   const { variables, input } = commandWith(1_000);

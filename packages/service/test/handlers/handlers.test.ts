@@ -43,7 +43,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
     };
   };
   const handlers = on.map(parseHandler).flatMap((one) => (one.ok ? one.value : []));
-  const handling = { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency };
+  const handling = { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency, messageRate: 1_000_000 };
   const tags = { 'data-center': 'a' };
   const spawn = (port: number, name: string) =>
     simulator.spawn(
@@ -136,32 +136,70 @@ test('handlers beyond the concurrency limit wait, the oldest event first, and bl
   expect(texts()).toEqual(['1', 'load', '2']);
 });
 
-test('4,096 events wait for a handler; of more, the oldest are dropped and counted', {
+test('4,096 changes wait for a handler; of more, the oldest are dropped and counted', {
   tags: 'slow',
 }, () => {
-  const { publish, started, texts, reasons, server, run } = network(['message=deploy']);
+  const { started, reasons, server, run } = network(['change=apply']);
   for (let index = 0; index <= HANDLER_LIMITS.waitingEventsMax + 100; index += 1) {
-    publish(`${index}`, undefined, 2);
+    server.node.agent.writeMap({ map: 'm', key: 'k', value: index }, () => {});
+    run(2);
   }
   started[0]?.ended(undefined);
-  expect(texts()).toEqual(['0', '101']);
+  expect(started.map(({ variables }) => variables.HEARSAY_CHANGE_VALUE)).toEqual(['0', '101']);
   expect(reasons()).toEqual(Array(20).fill('not run: too many events wait for this handler'));
   server.node.stopping('SIGTERM');
-  run(20);
+  run(21_000);
   expect(reasons().at(-1)).toBe(`not run: the peer has ended; nor were ${80 + 4_094} before it`);
 });
 
-test('64 MB of messages wait for handlers; of more, the oldest is dropped', {
+test('a handler gets each message of a burst, however many wait', { tags: 'slow' }, () => {
+  const { client, run, started, texts, reasons } = network(['message:a=deploy']);
+  const all = Array.from({ length: 2 * HANDLER_LIMITS.waitingEventsMax }, (_, n) => `${n}`);
+  for (const text of all)
+    client.node.agent.publish(text, { topic: 'a', waitsForTurn: true }, () => {});
+  run(20_000);
+  for (const one of started) one.ended(undefined);
+  expect([texts(), reasons()]).toEqual([all, []]);
+});
+
+test('a handler that hangs slows its publishers for ten seconds, and then loses the oldest messages', {
   tags: 'slow',
 }, () => {
   const { run, server, started, reasons } = network(['message=deploy']);
-  for (const byte of [1, 2, 3, 4, 5, 6, 7]) {
-    server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});
-  }
-  run(1_000);
+  const publishFrom = (byte: number) =>
+    server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, byte), {}, () => {
+      if (byte < 71) server.run(() => publishFrom(byte + 1));
+    });
+  publishFrom(65);
+  run(9_000);
+  expect(server.node.agent.counts.published).toBe(2);
+  run(5_000);
   for (const one of started) one.ended(undefined);
   expect(started.map(({ file }) => file?.content[0])).toEqual([65, 67, 68, 69, 70, 71]);
   expect(reasons()).toHaveLength(1);
+});
+
+test('the handlers of one member run in the order of its events', () => {
+  const { client, run, started } = network(['join=add', 'join=greet', 'left=remove']);
+  client.node.leave();
+  run(5_000);
+  const commands = () => started.map(({ text }) => text);
+  started[0]?.ended(undefined);
+  expect(commands()).toEqual(['add', 'greet']);
+  started[1]?.ended(undefined);
+  expect(commands()).toEqual(['add', 'greet', 'remove']);
+});
+
+test.each([
+  ['bytes', Buffer.of(0xff, 0, 0x20, 0x0a), { data: Buffer.of(0xff, 0, 0x20, 0x0a) }],
+  ['a text', Buffer.from('\ufeffa \n\n'), { text: '\ufeffa \n' }],
+])('an answer of %s keeps all but the last line break of a text', (_, output, expected) => {
+  const { ask, answers, started, run } = network(['query=cat']);
+  ask('file');
+  for (const byte of output) started[0]?.output('stdout', Buffer.of(byte));
+  started[0]?.ended(undefined);
+  run(100);
+  expect(answers).toMatchObject([expected]);
 });
 
 test('each handler has its own 64 MB while memory lasts', { tags: 'slow' }, () => {
@@ -237,6 +275,7 @@ test('a query that has expired in the queue is not run', () => {
 
 test('member handlers get the member as JSON and in variables', () => {
   const { client, run, started } = network(['join=add', 'dead=restart']);
+  started[0]?.ended(undefined);
   client.kill();
   run(20_000);
   expect(started.map(({ text }) => text)).toEqual(['add', 'restart']);
@@ -273,12 +312,25 @@ test('no variable of an event is an option of a peer, is too long, or has a NUL 
   expect(names.filter((name) => options.includes(name))).toEqual([]);
 });
 
-test('a peer that ends also ends its handlers, and says which events were not run', () => {
+test('a peer that ends lets its handlers finish the messages that it has', () => {
+  const { publish, server, started, texts, reasons, run } = network(['message=deploy']);
+  for (const text of ['1', '2']) publish(text);
+  server.node.stopping('SIGTERM');
+  for (const one of started) {
+    run(5_000);
+    server.run(() => one.ended(undefined));
+    run(1_000);
+  }
+  expect([texts(), reasons(), server.hasExited]).toEqual([['1', '2'], [], true]);
+});
+
+test('at its timeout it ends its handlers, and says which events were not run', () => {
   const { publish, server, started, reasons, run } = network(['message=deploy']);
   for (const text of ['1', '2']) publish(text);
   server.node.stopping('SIGTERM');
-  run(20);
+  run(20_000);
   expect(started).toMatchObject([{ isAbandoned: true }]);
+  expect(server.node.agent.life.unfinished).toEqual(['2 events of the handler message']);
   expect(reasons()).toEqual(['ended with the peer', 'not run: the peer has ended']);
 });
 
@@ -295,6 +347,7 @@ test('a handler for changes gets those of its map, with a text, JSON, bytes or a
     HEARSAY_EVENT: 'change',
     HEARSAY_PEER: '127.0.0.1:6001',
     HEARSAY_PEER_NAME: 'server',
+    HEARSAY_PEER_RUN: expect.stringMatching(/^[1-4]$/),
     HEARSAY_CHANGE_MAP: 'flags',
     HEARSAY_CHANGE_KEY: '$(key)',
     HEARSAY_CHANGE_AUTHOR: '127.0.0.1:6002',

@@ -142,7 +142,7 @@ describe('a link is not taken for a narrow one', () => {
 
 test.each(['messages', 'maps'] as const)('a busy reader of %s holds back nothing else', (lane) => {
   const cluster = pair().write(1, ['1'], 0).wait(500);
-  cluster.agent(2).setBusy(true, lane);
+  cluster.agent(2).flow.setBusy(true, lane);
   cluster.burst(1, numbered(2, 50, 30_000)).write(1, numbered(1, 50), 'x'.repeat(30_000));
   const counts = () => ({
     messages: cluster.wait(5_000).messagesAt(2).length,
@@ -151,7 +151,7 @@ test.each(['messages', 'maps'] as const)('a busy reader of %s holds back nothing
   const { [lane]: held, ...other } = counts();
   expect(held).toBeLessThan(25);
   expect(Object.values(other)).toEqual([50]);
-  cluster.agent(2).setBusy(false, lane);
+  cluster.agent(2).flow.setBusy(false, lane);
   expect(counts()).toEqual({ messages: 50, maps: 50 });
 });
 

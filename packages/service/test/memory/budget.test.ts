@@ -1,10 +1,10 @@
 /** How the shares of the memory budget compete, and what counts in them. */
 
-import { Timers } from '@hearsay/common/node/timers';
 import { Charge, MemoryBudget, type Share } from '@hearsay/service/memory/budget';
-import { type Content, Unread } from '@hearsay/service/memory/unread';
+import { Unread } from '@hearsay/service/memory/unread';
 import { expect, test } from 'vitest';
 import { detached, detachedBytes, memoryOfText, NameCache } from '../../src/text-memory.js';
+import { AgentCluster } from '../helpers/agent-cluster.js';
 
 const mebibyte = 2 ** 20;
 const budgetOf = (megabytes: number, heapMegabytes = megabytes, onGrowth?: () => void) =>
@@ -14,7 +14,6 @@ const budgetOf = (megabytes: number, heapMegabytes = megabytes, onGrowth?: () =>
     onGrowth,
   );
 const container = () => budgetOf(128);
-const timers = new Timers({ monotonicMs: () => 0, wakeAt() {} });
 
 function fill(share: MemoryBudget['shares']['maps'], objects = 10_000, buffers = 0): number {
   while (share.fits(objects, buffers)) share.add(objects, buffers);
@@ -75,30 +74,34 @@ test('a share is full at the limit that the figures show', () => {
 });
 
 test('a small message counts with the whole buffer that it keeps in memory, but only once', () => {
-  const unread = new Unread(container(), timers);
-  const [{ share }, queue, chunk] = [unread, { dropOldest() {} }, Buffer.alloc(1_000_000)];
+  const unread = new Unread(container().shares.unread);
+  const [{ share }, chunk] = [unread, Buffer.alloc(1_000_000)];
   const fields = { author: 'a', receivedFrom: 'a', sentAt: 0, id: '', signer: undefined, text: '' };
   const contents = [0, 1].map((at) =>
-    unread.addMessage(queue, { ...fields, data: chunk.subarray(at, at + 1) }),
+    unread.addMessage({ ...fields, data: chunk.subarray(at, at + 1) }),
   );
-  const sizes = contents.map((content) => [share.bytes, unread.remove(queue, content)][0]);
+  const sizes = contents.map((content) => [share.bytes, unread.remove(content)][0]);
   expect([...sizes.map((bytes = 0) => Math.round(bytes / 10_000)), share.bytes]).toEqual([
     100, 100, 0,
   ]);
 });
 
 test('messages that no reader takes give way to another share, but those of a reader stay', () => {
-  const budget = container();
-  const unread = new Unread(budget, timers);
-  const queueOf = (keepsUp: boolean, count: number) => {
-    const contents: Content[] = [];
-    const queue = { keepsUp, dropOldest: () => unread.remove(queue, contents.shift() as Content) };
-    while (contents.length < count) contents.push(unread.addEvent(queue, {}, mebibyte));
-    return contents;
+  const limits = { memoryBudgetBytes: 128 * mebibyte, heapBytes: 128 * mebibyte };
+  const { flow, memory: budget } = new AgentCluster({ limits }).line({}).agent(1);
+  const queueOf = (isWaitedFor: boolean, count: number) => {
+    const queue = flow.readers.create({
+      keys: () => [],
+      echo: false,
+      dropOldest: (): unknown => queue.take(),
+    });
+    queue.isWaitedFor = isWaitedFor;
+    while (queue.length < count) queue.add(0, {}, mebibyte);
+    return queue;
   };
   const [read, abandoned] = [queueOf(true, 10), queueOf(false, 40)];
   expect(fill(budget.shares.maps)).toBeGreaterThan(50);
-  expect([read.length, abandoned.length]).toEqual([10, 0]);
+  expect([read.length, abandoned.length]).toEqual([10, 1]);
 });
 
 test.each(['ж'.repeat(2_000), Buffer.alloc(20_000, 7)])(

@@ -185,12 +185,16 @@ describe('a client', () => {
   test('that publishes for a program that is behind waits for it, unlike other clients', () => {
     const cluster = new RedisCluster(['n']);
     const [client, other] = [cluster.client(2), cluster.client(2)];
-    cluster.agent(2).setBusy(true);
-    expect(client.send('publish n a', 'publish n b').take()).toEqual(['1']);
+    cluster.agent(2).flow.setBusy(true);
+    cluster.wait(1);
+    expect(client.send('publish n a', 'publish n b').take()).toEqual([]);
     expect(other.send('publish m a', 'publish m b').take()).toEqual(['0', '0']);
     expect(cluster.wait(1_000).textsAt(2)).toEqual(['a']);
-    cluster.agent(2).setBusy(false);
-    expect(cluster.wait(10).textsAt(2)).toEqual(['a', 'b']);
+    cluster.agent(2).flow.setBusy(false);
+    expect([cluster.wait(10).textsAt(2), client.take()]).toEqual([
+      ['a', 'b'],
+      ['1', '1'],
+    ]);
   });
 
   test('that has sent QUIT can read its messages at its own pace', () => {

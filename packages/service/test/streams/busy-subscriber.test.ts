@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { Mesh } from '../helpers/mesh-cluster.js';
 
 const mebibyte = 2 ** 20;
@@ -41,6 +42,12 @@ function flood(cluster: Mesh, topic: string, forMs: number): number {
   return count;
 }
 
+/** Peer 4 freezes, and peer 1 stops waiting for it on the topic `b`. */
+function freezeSubscriberOfB(cluster: Mesh): void {
+  cluster.peerAt(4).suspend();
+  flood(cluster, 'b', SERVICE_LIMITS.stuckMs);
+}
+
 /** Waits until peer 2 has so many messages, or a gap. @returns the gaps. */
 function gapsBefore(cluster: Mesh, count: number) {
   cluster.until(() => cluster.gapsAt(2).length > 0 || cluster.messagesAt(2).length === count);
@@ -76,14 +83,15 @@ describe('a publisher that must wait until the large messages of others have arr
     const { cluster, freeze } = sendLargeMessages();
     const slowedCount = flood(cluster, 'a', 3_000);
     freeze();
+    flood(cluster, 'a', SERVICE_LIMITS.stuckMs);
     expect(flood(cluster, 'a', 4_000)).toBeGreaterThan(2 * slowedCount);
   });
 });
 
 test('the copies that a publisher holds for another do not evict its own unsent messages', () => {
   const cluster = new Mesh(['a', '', 'b'], smallRetention);
+  freezeSubscriberOfB(cluster);
   keepBusy(cluster, 2);
-  cluster.peerAt(4).suspend();
   for (let count = 0; count < 8; count += 1)
     cluster.burst(3, [Buffer.alloc(mebibyte)], { topic: 'a' });
   flood(cluster, 'b', 4_000);
@@ -95,15 +103,15 @@ describe('a publisher whose retention fills with copies', () => {
   /** Peer 3 publishes, and holds copies of the topic `b` for the frozen peer 4. */
   function publishBeforeCopies(mebibytes: number, isUnsent: boolean) {
     const cluster = new Mesh(['a', '', 'b'], smallRetention);
+    freezeSubscriberOfB(cluster);
     if (isUnsent) keepBusy(cluster, 2);
-    cluster.peerAt(4).suspend();
     cluster.burst(3, [Buffer.alloc(mebibytes * mebibyte)], { topic: 'a' });
     return { cluster, retention: cluster.serviceAt(3).streams.retention };
   }
 
   test.each([
     ['keeps an unsent message within half of it', 10, true, 1],
-    ['evicts an unsent message beyond half of it', 12, true, 0],
+    ['keeps an unsent message beyond half of it', 12, true, 1],
     ['evicts a message that all have read', 10, false, 0],
   ])('%s', (_, mebibytes, isUnsent, count) => {
     const { cluster, retention } = publishBeforeCopies(mebibytes, isUnsent);
@@ -112,12 +120,13 @@ describe('a publisher whose retention fills with copies', () => {
     expect(retention.own.batches.length).toBe(count);
   });
 
-  test('keeps the newest copy, even at the cost of an unsent message', () => {
+  test('keeps the newest copy, beside an unsent message', () => {
     const { cluster, retention } = publishBeforeCopies(10, true);
     cluster.burst(1, ['b'], { topic: 'b' }).wait(2_000);
     cluster.burst(1, [Buffer.alloc(14 * mebibyte)], { topic: 'b' }).wait(1_000);
     expect(cluster.messagesAt(2)).toEqual([]);
     expect(retention.kept.bytes).toBeGreaterThan(14 * mebibyte);
+    expect(gapsBefore(cluster, 1)).toEqual([]);
   });
 });
 

@@ -100,7 +100,7 @@ describe('backpressure', () => {
     tags: 'slow',
   }, () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, subscriber);
-    cluster.burst(1, ['0']).wait(500).agent(2).setBusy(true);
+    cluster.burst(1, ['0']).wait(500).agent(2).flow.setBusy(true);
     cluster.burst(1, kilobytes(5_000)).wait(1_000);
     const { streamWindowBytes } = LIMITS;
     const { sendBufferBytes, batchBytesMax } = SERVICE_LIMITS;
@@ -113,35 +113,62 @@ describe('backpressure', () => {
     });
     cluster.wait(100);
     expect(isFlushed).toBe(false);
-    cluster.agent(2).setBusy(false);
+    cluster.agent(2).flow.setBusy(false);
     expect(cluster.wait(100).streamAt(2)).toEqual(['0', ...kilobytes(5_000)]);
     expect(isFlushed).toBe(true);
   });
 
-  test('stallMs: a frozen subscriber stops the publisher only for a while', () => {
+  test('stuckMs: a frozen subscriber stops the publisher only for a while', () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, subscriber);
     cluster.burst(1, ['0']).wait(500).peerAt(2).suspend();
     expect(
-      cluster.burst(1, kilobytes(5_000)).wait(SERVICE_LIMITS.stallMs - 100).acceptedCount,
+      cluster.burst(1, kilobytes(5_000)).wait(SERVICE_LIMITS.stuckMs - 100).acceptedCount,
     ).toBeLessThan(5_000);
-    expect(cluster.wait(200).acceptedCount).toBe(5_001);
+    expect(cluster.wait(700).acceptedCount).toBe(5_001);
   });
 
-  test('holdMs: a slow subscriber gets a gap, and does not stall another one', {
-    tags: 'slow',
-  }, () => {
+  function pauseBesideFastSubscriber(pauseMs: number) {
     const cluster = new StreamCluster({ peer: { ...patient, retentionBytes: 4_000_000 } });
     cluster.line({}, subscriber).start(3, [1], subscriber).wait(500).burst(1, ['0']).wait(500);
-    cluster.agent(3).setBusy(true);
-    const texts = kilobytes(20_000);
-    expect(cluster.burst(1, texts).wait(SERVICE_LIMITS.holdMs - 100).acceptedCount).toBeLessThan(
-      5_000,
-    );
-    expect(cluster.wait(500).streamAt(2)).toHaveLength(20_001);
-    cluster.agent(3).setBusy(false);
-    const [{ missed = 0 } = {}] = cluster.wait(1_000).gapsAt(3);
+    cluster.agent(3).flow.setBusy(true);
+    expect(cluster.burst(1, kilobytes(20_000)).wait(1_000).acceptedCount).toBeLessThan(5_000);
+    expect(cluster.streamAt(2)).toHaveLength(20_001);
+    cluster
+      .wait(pauseMs - 1_000)
+      .agent(3)
+      .flow.setBusy(false);
+    return cluster.wait(2_000);
+  }
+
+  test('a subscriber that pauses for nine seconds loses nothing, and delays no other one', {
+    tags: 'slow',
+  }, () => {
+    expect(pauseBesideFastSubscriber(9_000).streamAt(3)).toEqual(['0', ...kilobytes(20_000)]);
+  });
+
+  test('a subscriber that pauses for twelve seconds gets a gap', { tags: 'slow' }, () => {
+    const cluster = pauseBesideFastSubscriber(12_000);
+    const [{ missed = 0 } = {}] = cluster.gapsAt(3);
     expect(missed).toBeGreaterThan(10_000);
     expect(cluster.messagesAt(3).length + missed).toBe(20_001);
+  });
+
+  test('sendBufferMessages: short messages make the publisher wait before they fill the buffer', () => {
+    const limits = { sendBufferMessages: 100, streamWindowBytes: 1_000, batchMessagesMax: 10 };
+    const cluster = new StreamCluster({ peer: patient, limits }).line({}, subscriber);
+    cluster.burst(1, ['0']).wait(500).agent(2).flow.setBusy(true);
+    expect(cluster.burst(1, numbered(1, 1_000)).wait(100).acceptedCount).toBeLessThan(300);
+  });
+
+  test('a relay stops its source before it would evict what the next peer lacks', {
+    tags: 'slow',
+  }, () => {
+    const cluster = new StreamCluster({ peer: { ...patient, retentionBytes: 2_000_000 } });
+    cluster.line({}, {}, subscriber).burst(1, ['0']).wait(500).agent(3).flow.setBusy(true);
+    cluster.burst(1, kilobytes(30_000)).wait(9_000);
+    expect(cluster.sharesAt(2).retained.bytes).toBeLessThan(3_000_000);
+    cluster.agent(3).flow.setBusy(false);
+    expect(cluster.wait(5_000).streamAt(3)).toEqual(['0', ...kilobytes(30_000)]);
   });
 
   test('a peer of an open network takes messages only at its own rate, and loses none', {
@@ -174,7 +201,7 @@ describe('a neighbor that breaks the rules', () => {
 
   test('cannot send more than its window to a busy peer', () => {
     const { cluster, send, reasons } = scripted();
-    cluster.agent(1).setBusy(true);
+    cluster.agent(1).flow.setBusy(true);
     const data = { type: 'data', stream: note(1)[0], last: 1, ageMs: 0, more: true } as const;
     const part = Buffer.alloc(SERVICE_LIMITS.framePartBytesMax);
     for (let n = 0; n < 9; n += 1) send({ ...data, offset: n * part.length }, part);

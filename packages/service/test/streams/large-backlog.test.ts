@@ -17,5 +17,5 @@ test('a lagging subscriber gets all large messages that fit into the retention',
 });
 
 test('a lagging subscriber hears within a second of the large messages that were evicted', () => {
-  expect(streamAfterLag(3.5 * 2 ** 20)).toEqual([2, ...texts.slice(2)]);
+  expect(streamAfterLag(3.7 * 2 ** 20)).toEqual([2, ...texts.slice(2)]);
 });

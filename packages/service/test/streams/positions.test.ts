@@ -204,12 +204,12 @@ test('a relay that sends a note while it fetches older messages still gets them 
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).wait(500);
   const texts = numbered(1, 30, 30_000);
   cluster.cut([1], [2]).wait(10_000).burst(1, texts).wait(1_000).start(3, [1]).wait(500);
-  cluster.agent(3).setBusy(true);
+  cluster.agent(3).flow.setBusy(true);
   const loss = cluster.finish((done) => {
     cluster.agent(1).handOver(done);
     const { streams } = cluster.wait(1_000).serviceAt(3);
     for (const { stream } of streams.table.values()) streams.table.changed(stream);
-    cluster.wait(3_000).agent(3).setBusy(false);
+    cluster.wait(3_000).agent(3).flow.setBusy(false);
   });
   expect(loss).toBeUndefined();
 });
@@ -284,10 +284,10 @@ test('a source that was allowed one loss may not skip what another neighbor has'
   cluster
     .agent(2)
     .validate(topic, ({ text }, decide) => decide(text === 'b' ? 'ignore' : 'accept'));
-  cluster.burst(1, ['b']).wait(2_000).start(4, [1, 3]).wait(500).agent(3).setBusy(true);
+  cluster.burst(1, ['b']).wait(2_000).start(4, [1, 3]).wait(500).agent(3).flow.setBusy(true);
   const texts = numbered(1, 40, 30_000);
   for (const text of texts) cluster.burst(1, [text]).wait(20);
-  cluster.wait(2_000).agent(3).setBusy(false);
+  cluster.wait(2_000).agent(3).flow.setBusy(false);
   const heads = cluster
     .wait(5_000)
     .streamAt(3)
@@ -300,8 +300,8 @@ test.each(['tcp', 'tls'] as const)(
   (transport) => {
     const cluster = new StreamCluster({ transport }).line({}, subscriber).burst(1, ['0']).wait(500);
     const [frames, content] = [cluster.tapFrames(), patternBytes(800_000)];
-    cluster.agent(2).setBusy(true);
-    cluster.burst(1, [content]).wait(500).cut([1], [2]).wait(20_000).agent(2).setBusy(false);
+    cluster.agent(2).flow.setBusy(true);
+    cluster.burst(1, [content]).wait(500).cut([1], [2]).wait(20_000).agent(2).flow.setBusy(false);
     const { data, author } = cluster.heal().wait(60_000).messagesAt(2).at(-1) ?? {};
     expect([author, content.equals(data as Buffer)]).toEqual([idAt(1), true]);
     expect(frames.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(810_000);

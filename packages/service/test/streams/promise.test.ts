@@ -83,9 +83,9 @@ test.each([2, 3])(
     const limits = { streamWindowBytes: 4_000 };
     const cluster = new StreamCluster({ limits }).line({}, subscriber, subscriber);
     const texts = numbered(1, 10, 2_000);
-    cluster.burst(1, ['0']).wait(500).agent(busy).setBusy(true);
+    cluster.burst(1, ['0']).wait(500).agent(busy).flow.setBusy(true);
     for (const text of texts) cluster.burst(1, [text]).wait(100);
-    cluster.wait(5_000).burst(1, ['short'], {}).wait(60_000).agent(busy).setBusy(false);
+    cluster.wait(5_000).burst(1, ['short'], {}).wait(60_000).agent(busy).flow.setBusy(false);
     expect(cluster.wait(5_000).streamAt(3)).toEqual(['0', ...texts, 'short']);
   },
 );
@@ -170,7 +170,7 @@ test('a restarted author has a new stream, whose numbers are no duplicates', () 
 test('a frozen subscriber learns what it has missed from an author that has left', () => {
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).burst(1, ['0']).wait(500);
   const texts = numbered(1, 2_000, 500);
-  cluster.agent(2).setBusy(true);
+  cluster.agent(2).flow.setBusy(true);
   cluster.burst(1, texts).wait(100).agent(1).leave();
   const [, ...rest] = cluster.wait(22_000).streamAt(2);
   const missed = rest.pop() as number;

@@ -48,10 +48,10 @@ test.each(seeds)(
       else if (kind === 16) cluster.agent(1).flush(() => {});
       else if (kind === 17 && seed % 3 === 0)
         cluster.agent(port).validate(topic, (_, decide) => decide('accept'));
-      else if (kind === 18) cluster.agent(port).setBusy(random(2) === 0);
+      else if (kind === 18) cluster.agent(port).flow.setBusy(random(2) === 0);
       cluster.wait([0, 1, 30, 300, 1_200, 5_000][random(6)] as number);
     }
-    for (const port of ports) cluster.agent(port).setBusy(false);
+    for (const port of ports) cluster.agent(port).flow.setBusy(false);
     cluster.heal().wait(60_000);
     for (const port of ports) {
       const got = cluster.textsAt(port).map((text) => text.replace(/\.+$/, ''));

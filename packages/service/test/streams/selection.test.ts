@@ -302,9 +302,9 @@ test('sendBufferBytes: the only subscriber slows the publisher, however many oth
   tags: 'slow',
 }, () => {
   const cluster = new Mesh(['a', '', ''], { retentionBytes: 4_000_000 }).send('a0').wait(3_000);
-  cluster.agent(2).setBusy(true);
+  cluster.agent(2).flow.setBusy(true);
   expect(cluster.send(...on('a', 8_000, 900)).wait(1_500).acceptedCount).toBeLessThan(2_000);
-  cluster.agent(2).setBusy(false);
+  cluster.agent(2).flow.setBusy(false);
   expect(cluster.wait(1_000).messagesAt(2)).toHaveLength(8_001);
 });
 

@@ -72,7 +72,7 @@ test('a reader that has paused in a batch acknowledges nothing until it has read
   const { streams, links } = mesh.serviceAt(2);
   mesh.until(() => mesh.messagesAt(2).length > 0);
   const [link] = [...links.open.values()] as [Link];
-  streams.inflow.acknowledge(link);
+  streams.acknowledgements.acknowledge(link);
   mesh.until(() => link.received.openBytes('messages') === 0);
   expect(mesh.messagesAt(2)).toHaveLength(matching.length);
 });

@@ -90,6 +90,7 @@ export const removedLimits: readonly string[] = [
   'contentPauseMsMax',
   'directQueueBytesMax',
   'heldContentBytesMax',
+  'holdMs',
   'idleStreamMs',
   'largeMessagesMax',
   'openRequestsMax',

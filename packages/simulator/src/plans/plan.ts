@@ -176,6 +176,13 @@ const subscriptions = z.strictObject({
     .describe('whether all peers have `--history`, or a list of those that have it'),
 });
 
+const readers = z.strictObject({
+  count: z.int().min(1).default(1).describe('number of peers, from peer 1 on, with such a reader'),
+  workMs: distribution.default(100).describe('time that a reader needs for one message'),
+  publish: z.boolean().default(false).describe('whether the readers publish to each other'),
+  memoryBytes: positive.default(1_000_000).describe("memory for a reader's queue"),
+});
+
 const agent = z.strictObject({
   topics: z.int().min(1).max(20).default(2).describe('number of topics'),
   callIntervalMs: distribution
@@ -188,6 +195,7 @@ const agent = z.strictObject({
     .default(0)
     .describe('share of the processes that are classic relays, which forward only gossip'),
   busyMs: time.default(0).describe('time for which a user sometimes reads no messages'),
+  readers: readers.optional().describe('slow readers of the first two topics'),
   requests: z.boolean().optional().describe('whether users also send requests to single members'),
   subscriptions: subscriptions
     .optional()

@@ -22,15 +22,17 @@ import {
   strangerKinds,
 } from './plan.js';
 import { withServiceFaults } from './service-faults.js';
+import { withSlowReaders } from './slow-readers.js';
 import { turnoverPlan } from './turnover.js';
 
 export const randomLanPlan = (rng: number) =>
-  withChangingSubscriptions(withServiceFaults(lanPlan(rng)));
+  withSlowReaders(withChangingSubscriptions(withServiceFaults(lanPlan(rng))));
 /** Of sixteen such plans, one has a busy process, and two have a turnover of members. */
 export function randomStreamsPlan(rng: number): Plan {
   if (rng % 16 === 9) return busyProcessPlan(rng);
   if (rng % 16 === 5 || rng % 16 === 12) return turnoverPlan(rng);
-  return withClassicRelays(withChangingSubscriptions(withServiceFaults(streamsPlan(rng))));
+  const plan = withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
+  return withSlowReaders(withClassicRelays(plan));
 }
 export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 

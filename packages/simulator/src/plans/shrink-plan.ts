@@ -24,7 +24,13 @@ function simplerPlans(plan: Plan): Plan[] {
   add({ agent: null });
   if (agent !== null) {
     const none = { largeBytes: 0, validators: 0, classic: 0, busyMs: 0, settings: {} };
-    const simplest = { topics: 1, ...none, lie: undefined, burstMax: agent.burstMax >> 2 };
+    const simplest = {
+      topics: 1,
+      ...none,
+      lie: undefined,
+      readers: undefined,
+      burstMax: agent.burstMax >> 2,
+    };
     for (const [key, value] of Object.entries(simplest)) add({ agent: { ...agent, [key]: value } });
   }
   if (agent?.subscriptions !== undefined) {

@@ -81,25 +81,7 @@ export class DelayMonitor {
     const route = routes.between(author, user.station, dueSinceMs);
     if (routes.isHindered(route, calmMs)) return false;
     const hasLiar = route.some(({ isLiar }) => isLiar);
-    if (excuses.accept(hasLiar ? 'delayed-by-liar' : this.sequences.mayForget)) return false;
-    return !excuses.accept(
-      this.waitsBehindCall(user, message, calmMs) && 'behind-slow-subscribers',
-    );
-  }
-
-  /** An earlier call is still open, and only hindered subscribers want its message. */
-  private waitsBehindCall(user: User, { author, index }: Publication, calmMs: number): boolean {
-    const { routes } = this.checker;
-    const isSlow = (one: User) => one !== user && routes.isHindered([one.station], calmMs);
-    return author.published.slice(0, index).some(({ topic, endedMs }) => {
-      if (endedMs < calmMs) return false;
-      const wants = (one: User) =>
-        one !== author &&
-        one.station.stays &&
-        one.sinks.values().some(({ intervals }) => intervals.has(topic));
-      const subscribers = this.sequences.users.filter(wants);
-      return subscribers.length > 0 && subscribers.every(isSlow);
-    });
+    return !excuses.accept(hasLiar ? 'delayed-by-liar' : this.sequences.mayForget);
   }
 
   private fail({ user, name }: Sink, message: Publication, why: string): void {

@@ -128,9 +128,6 @@ export const excuses = {
 
   // A message or a liveness reply is late.
 
-  'behind-slow-subscribers': limits(
-    '`publish` waits while the subscribers of its topic read too slowly, and your later calls wait behind it.',
-  ),
   'delayed-by-liar': security(
     "With TLS, a neighbor cannot change, repeat or reorder another author's messages, but can delay them by seconds.",
   ),

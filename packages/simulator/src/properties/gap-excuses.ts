@@ -260,6 +260,7 @@ export class GapExcuses {
     const { plan, simulator } = this.cluster;
     const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
     const ageMs = simulator.nowMs - message.calledMs;
+    if (this.hasKeptReading(user, message)) return undefined;
     if (ageMs >= retentionMs) return 'retention-time';
     if (retentionBytes && this.bytesAfter(message) >= retainedShareMin * retentionBytes)
       return 'retention-size';
@@ -269,6 +270,24 @@ export class GapExcuses {
       this.checker.troubles.since(message.calledMs).some(isFastEnough) &&
       this.claims.clockFaultsFor(user, message.author, message.calledMs).some(isFastEnough);
     return mayBeFast ? 'retention-time' : undefined;
+  }
+
+  /** Whether the subscriber has been present since before the message, and has made progress. */
+  private hasKeptReading(user: User, message: Publication): boolean {
+    const { routes, troubles } = this.checker;
+    const { plan, limits } = this.cluster;
+    const { author, calledMs, topic } = message;
+    const sinceMs = calledMs - meetingMs;
+    const route = this.routeOf(user, message);
+    const isSteady = (one: Station) =>
+      one.stays && one.startMs < sinceMs && !one.isClassic && !one.isLiar;
+    if (!route.every(isSteady) || (user.subscribedMs.get(topic) ?? 0) >= sinceMs) return false;
+    if (routes.relayCount(author.station, user.station, sinceMs) === undefined) return false;
+    if (troubles.isNetworkBad || routes.faultsOn(route, calledMs - faultGraceMs).length > 0)
+      return false;
+    // A pause that a slow reader causes is no lack of progress.
+    const stillMs = plan.agent?.readers ? 0 : routes.pausedMs(route, calledMs - limits.stuckMs);
+    return stillMs < limits.stuckMs - meetingMs;
   }
 
   /** The memory of this message, and of those that a peer can have stored after it. */

@@ -54,7 +54,7 @@ export const properties = {
     'in a healthy mesh, an author sends a message again only after a subscription to its topics',
   'no-needless-gap':
     'only a validator on the route causes a gap while the author, or the member to which it has ' +
-    'handed over, retains the messages',
+    'handed over, retains the messages, and it retains them for a subscriber that makes progress',
   'gaps-true':
     "a gap counts only the subscriber's topics and no messages from before its start, and is " +
     'vague only if the peer cannot know better; it disconnects only clients that it can concern',
@@ -75,6 +75,10 @@ export const properties = {
   'arrives-in-time':
     'a message of a running author arrives within 3 seconds, or within 15 seconds after the ' +
     'faults on its route have ended',
+  'reader-loses-nothing': 'the queue of a reader that makes progress drops no message',
+  // This is also checked in the end, when each reader and each call must have finished.
+  'readers-go-on': 'readers that publish to each other never all wait for three seconds',
+  'slows-own-topics': 'a call of `publish` does not wait for the slow readers of other topics',
   'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret, a narrow link,
   // one cut link of a mesh and a pause of up to five seconds are no exceptions.

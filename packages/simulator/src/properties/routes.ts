@@ -63,6 +63,10 @@ export class Station {
     return Boolean(this.links.get(other)?.some(covers) && other.links.get(this)?.some(covers));
   }
 
+  get isPaused(): boolean {
+    return this.pauses.at(-1)?.untilMs === Infinity;
+  }
+
   setReading(isReading: boolean, nowMs: number): void {
     endLast(this.pauses, nowMs);
     if (!isReading) this.pauses.push({ sinceMs: nowMs, untilMs: Infinity });

@@ -24,6 +24,7 @@ import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
 import { SequenceChecker } from '../properties/sequence-checker.js';
 import { Publication, spam, User } from '../properties/user.js';
+import { ReaderWorkload } from './reader-workload.js';
 import { SubscriptionWorkload } from './subscription-workload.js';
 
 /** The values of the tag `group`, by which queries choose their members. */
@@ -39,6 +40,7 @@ export class AgentWorkload {
   readonly sequences: SequenceChecker;
   readonly delays: DelayMonitor;
   readonly subscriptions: SubscriptionWorkload | undefined;
+  readonly readers: ReaderWorkload | undefined;
   private readonly dating: DatingMonitor;
   private readonly publications = new Map<string, Publication>();
   private readonly users = new Map<PeerMember, User>();
@@ -69,6 +71,12 @@ export class AgentWorkload {
           return this.publish(user, text, { topic });
         },
       );
+    this.readers =
+      options.readers &&
+      new ReaderWorkload(cluster, options.readers, checker, (user, ending, given, done) => {
+        this.counts.messages += 1;
+        this.publish(user, `message ${this.counts.messages}${ending}`, given, undefined, done);
+      });
     cluster.onPeerStarted.push((peer, node) => this.addUser(peer, node));
     cluster.onJob.push((peer) => {
       const user = this.userOf(peer);
@@ -101,6 +109,7 @@ export class AgentWorkload {
       ...(this.options.busyMs > 0 ? [(user: User) => this.stopReading(user)] : []),
       ...Array(this.options.requests ? 2 : 0).fill((user: User) => this.request(user)),
       ...Array(this.options.burstMax > 0 ? 5 : 0).fill((user: User) => this.publishBurst(user)),
+      ...Array(this.readers ? 6 : 0).fill((user: User) => this.readers?.feed(user, topic)),
     ]);
     // The pick is undefined while no peer runs. Liars and classic relays only forward.
     if (peer !== undefined && !peer.instance?.tamper && !peer.isClassic) this.inProcess(peer, call);
@@ -214,7 +223,10 @@ export class AgentWorkload {
     else this.sequences.users.push(user);
     this.inProcess(peer, () => {
       agent.listen((event) => {
-        if (event.event === 'message') this.checkMessage(user, event.message);
+        if (event.event === 'message') {
+          this.checkMessage(user, event.message);
+          this.readers?.received(user, event.message);
+        }
         if (event.event !== 'gap') return;
         this.sequences.checkGap(user, event.gap);
         user.gapMs.set(event.gap.author, this.cluster.simulator.nowMs);
@@ -234,6 +246,7 @@ export class AgentWorkload {
         if (this.random.pick([true, false])) this.toggle(user, topic);
       if (this.random.pick([true, false])) this.setGroup(user, this.random.pick(groups));
       this.subscriptions?.addUser(user);
+      this.readers?.addUser(user);
     });
   }
 
@@ -256,7 +269,7 @@ export class AgentWorkload {
     const { simulator } = this.cluster;
     const setReading = (isReading: boolean) => {
       station.setReading(isReading, simulator.nowMs);
-      agent.setBusy(!isReading);
+      agent.flow.setBusy(!isReading);
     };
     setReading(false);
     simulator.clock.after(this.options.busyMs, () => instance?.run(() => setReading(true)));
@@ -294,6 +307,7 @@ export class AgentWorkload {
     content: string | Buffer,
     options: PublishOptions,
     onEnd?: (missing: NodeId[]) => void,
+    onResult?: () => void,
   ): Publication {
     const [{ peer, agent, published }, { topic }] = [user, options];
     const { oracle, report } = this.checker;
@@ -309,6 +323,7 @@ export class AgentWorkload {
       publication.endedMs = this.cluster.simulator.nowMs;
       // A call that ends without `unconfirmed` in its error has sent nothing.
       publication.isRefused = !result.ok && !result.error.unconfirmed;
+      onResult?.();
       if (!result.ok) return;
       publication.isAccepted = true;
       const { deliveredTo = 0, missing = [] } = result.value;

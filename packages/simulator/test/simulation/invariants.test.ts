@@ -1,6 +1,6 @@
 /** Damages the state of a peer, and expects that the simulator names the broken rule. */
 
-import { Inflow } from '@hearsay/service/link/inflow';
+import { Acknowledgements } from '@hearsay/service/link/acknowledgements';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { Share } from '@hearsay/service/memory/budget';
 import { Sender } from '@hearsay/service/streams/sender';
@@ -33,7 +33,7 @@ const defects: Record<string, () => void> = {
     replace(Source.prototype, 'take', (real, supplier: object) => real({ ...supplier })),
   'a stream with unsent data is ready': () => replace(Sender.prototype, 'isEager', () => false),
   'only counted bytes are acknowledged': () =>
-    vi.spyOn(Inflow.prototype, 'count').mockImplementation((link, lane, bytes) => {
+    vi.spyOn(Acknowledgements.prototype, 'count').mockImplementation((link, lane, bytes) => {
       link.received.counted[lane] -= bytes;
       return true;
     }),

@@ -37,7 +37,7 @@ test('a burst of large messages waits in the stream itself, and so is copied onl
     agent.publish(Buffer.alloc(128_000, n), { topic: 't', receipts: false }, (result) =>
       outcomes.push(errorOf(result)?.code ?? 'sent'),
     );
-  expect(cluster.sharesAt(1).outgoing.bytes).toBe(0);
+  expect(cluster.serviceAt(1).streams.own?.next).toBe(101);
   expect(outcomes.length).toBeLessThan(100);
   cluster.until(() => outcomes.length === 100);
   expect(new Set(outcomes)).toEqual(new Set(['sent']));
@@ -74,7 +74,7 @@ test('when the peer leaves, each waiting call ends at once, and so does a later 
   expect([cluster.wait(1_000).textsAt(2), outcomes.length]).toEqual([[], 3]);
 });
 
-test('before the peer closes, a message still goes out if it waits only for the send buffer', () => {
+test('before the peer closes, a message still goes out if its call only waits for the turn to end', () => {
   const cluster = new AgentCluster().line({ name: 'a' }, {}).wait(2_000);
   const agent = cluster.agent(1);
   const texts = ['large'.repeat(20_000), 'small'];

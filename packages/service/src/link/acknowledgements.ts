@@ -1,6 +1,6 @@
 /**
- * Decides when the neighbors may send more. It holds a neighbor's acknowledgement back while the
- * reader is busy, or the neighbor exceeds its rate. Messages and maps are judged apart.
+ * Acknowledges the frames of the neighbors, which lets them send more. An acknowledgement waits
+ * while its neighbor exceeds its rate, or this peer cannot take more. Messages and maps count apart.
  */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
@@ -21,22 +21,18 @@ interface Debts extends Producer {
   readonly rates: Readonly<Record<Lane, Rate>>;
 }
 
-export class Inflow {
+export class Acknowledgements {
   /** The bytes of the batches that wait for a verdict. */
   private unjudgedBytes = 0;
-  private readonly isBusy = { messages: false, maps: false };
   private readonly debts = new WeakMap<Link, Debts>();
   private readonly heldBack = new Set<Debts>();
-  /** These neighbors wait for a slow reader. */
-  private slowed: ReadonlySet<string> = new Set();
   /** These outlast the connections. All unlisted neighbors share one entry. */
   private readonly rates: BoundedMap<string, Debts['rates']>;
   private readonly rateTimer: Timer;
 
-  /** @param mustWait whether a neighbor's messages must wait for the reader, or for memory. */
   constructor(
     private readonly peer: HostContext,
-    private readonly mustWait: (link: Link) => boolean,
+    private readonly hasRoom: (link: Link, lane: Lane) => boolean,
   ) {
     this.rates = new BoundedMap(peer.limits.countedNeighborsMax);
     this.rateTimer = peer.timers.create(() => this.retry());
@@ -64,19 +60,12 @@ export class Inflow {
     this.unjudgedBytes += bytes;
   }
 
-  setBusy(isBusy: boolean, lane: Lane): void {
-    this.isBusy[lane] = isBusy;
-    this.retry();
+  /** Tells the neighbors that wait that their messages are being read. */
+  reportReading(): void {
+    for (const { link, lanes } of this.heldBack) if (lanes.has('messages')) link.reportReading();
   }
 
-  /** A publisher stops waiting for a neighbor that shows no progress, so each is told of it. */
-  holdBack(neighbors: ReadonlySet<string>): void {
-    this.slowed = neighbors;
-    for (const { link } of this.heldBack) if (neighbors.has(link.neighbor.id)) link.reportReading();
-    this.retry();
-  }
-
-  /** The reader may take more now. */
+  /** This peer may take more now. */
   retry(): void {
     for (const debts of this.heldBack) debts.link.wake(debts);
     this.heldBack.clear();
@@ -124,10 +113,8 @@ export class Inflow {
 
   private takesMore({ link, rates }: Debts, lane: Lane): boolean {
     const { runtime, limits } = this.peer;
-    if (this.isBusy[lane]) return false;
-    const isJudging = this.unjudgedBytes > limits.streamWindowBytes;
-    const isSlowed = this.slowed.size > 0 && this.slowed.has(link.neighbor.id);
-    if (lane === 'messages' && (isJudging || isSlowed || this.mustWait(link))) return false;
+    const isJudging = lane === 'messages' && this.unjudgedBytes > limits.streamWindowBytes;
+    if (isJudging || !this.hasRoom(link, lane)) return false;
     const readyMs = (link.neighbor.isUnlisted ? this.ratesOf('') : rates)[lane].paidUntilMs;
     if (readyMs <= runtime.monotonicMs()) return true;
     this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));

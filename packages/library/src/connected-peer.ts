@@ -1,14 +1,16 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
 
+import { isBytes } from '@hearsay/common/bytes';
 import { isObject } from '@hearsay/common/json';
 import { tagsProblem } from '@hearsay/common/options/profile';
+import type { Failure } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { realTime } from '@hearsay/runtime/system/real-time';
-import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
+import { publishRefusal, queryRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
 import { type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
 import { lossText, unfinishedText } from '@hearsay/service/handover/loss-text';
-import type { AgentEvent } from '@hearsay/service/types';
+import type { AgentError, AgentEvent } from '@hearsay/service/types';
 import {
   abortable,
   errorOf,
@@ -61,14 +63,14 @@ export class PeerClient
 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
     const options = readPublishOptions(given, defer);
-    const refusal = publishRefusal(content, options);
-    if (refusal !== undefined) throw errorOf(refusal.error);
+    refuse(publishRefusal(content, options));
     return settled(this.#client.publish(content, options));
   }
 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
     const options = readAskOptions(given, defer);
     const { signal } = given;
+    refuse(queryRefusal(text, {}));
     if (options.tags !== undefined) refuseOption(tagsProblem(options.tags));
     return sent('ask()', signal, () =>
       this.#client.ask(text, {
@@ -84,6 +86,7 @@ export class PeerClient
     given: api.RequestOptions = {},
   ) {
     const { target, timeoutMs } = readRequest(member, given);
+    if (!isBytes(content)) refuse(queryRefusal(content, {}));
     if (typeof target !== 'string') refuseOption(tagsProblem(target.tags));
     return sent('request()', given.signal, () => this.#client.askOne(target, content, timeoutMs));
   }
@@ -136,6 +139,10 @@ export class PeerClient
     if (!this.emit('warning', text, details))
       this.#unheard.print(text, details, realTime.monotonicMs());
   }
+}
+
+function refuse(refusal: Failure<AgentError> | undefined): void {
+  if (refusal !== undefined) throw errorOf(refusal.error);
 }
 
 /** The peer cannot be told of an abort, so it waits for the answers until the timeout. */

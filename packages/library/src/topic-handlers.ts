@@ -13,7 +13,7 @@ import { RunningCalls } from './running-calls.js';
 import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
 
 /** The memory of an empty queue and its closures. */
-const queueBytes = 1_000;
+const queueBytes = 1_300;
 /** A warning names the topics of at most this many handlers. */
 const namedTopicsMax = 5;
 
@@ -67,19 +67,29 @@ export class TopicHandlers {
       return typeof selector === 'string' ? selector : selector.pattern;
     };
     const failed = (error: unknown) => this.onFailed(topicOf(), error);
-    const terms = { keys: () => [keyOf(selectorOf())], echo: this.echo };
-    if (concurrency !== undefined)
-      return this.queued(new MessageQueue(this.host, terms), topicOf, call, failed, concurrency);
+    if (concurrency !== undefined) {
+      const queue = new MessageQueue(this.host, this.termsOf(selectorOf));
+      return this.queued(queue, topicOf, call, failed, concurrency);
+    }
+    // A program may have 100,000 handlers, most of which never get a message.
     let load: Load | undefined;
-    let reader: Reader | undefined;
-    const readerOf = () => (reader ??= this.host.readers.create(terms));
     const settled = () => load?.calls.count === 0 && this.loads.delete(load);
     const deliver = (message: Message) => {
-      load ??= { topicOf, calls: new RunningCalls(this.owner, readerOf) };
+      load ??= { topicOf, calls: this.unqueuedCalls(selectorOf) };
       this.start(load, call, message, failed, settled);
       return false;
     };
     return { deliver };
+  }
+
+  private termsOf(selectorOf: () => TopicSelector) {
+    return { keys: () => [keyOf(selectorOf())], echo: this.echo };
+  }
+
+  private unqueuedCalls(selectorOf: () => TopicSelector): RunningCalls {
+    let reader: Reader | undefined;
+    const readerOf = () => (reader ??= this.host.readers.create(this.termsOf(selectorOf)));
+    return new RunningCalls(this.owner, readerOf);
   }
 
   /** @returns the number of messages that were discarded with its queue. */

@@ -11,6 +11,7 @@ import {
   type ConnectedPeer,
   connectPeer,
   type Message,
+  type Peer,
   type PeerOptions,
 } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
@@ -165,6 +166,23 @@ test('a program and the clients of its control socket share one allowance, and b
   await client.setTags({ after: 'the calls' });
   expect(count).toBeLessThan(60);
   await Promise.all(more);
+});
+
+test('a connected program makes many calls at once, and gets the errors of a peer', async () => {
+  const peer = await real.createPeer({ control: 'on' });
+  const other = await real.createPeer({ connect: [peer.address], name: 'b' });
+  const client = await connectToOnly(portOf(peer));
+  onTestFinished(() => client.close());
+  other.respond(({ text }) => text);
+  const calls = numbers(300).map((text) => client.request('b', text, { timeout: '20s' }));
+  expect((await Promise.all(calls)).map(({ text }) => text)).toEqual(numbers(300));
+  const errorsOf = (one: Pick<Peer, 'ask' | 'request'>) =>
+    Promise.all(
+      [one.request('b', {} as never), one.ask(5 as never), one.ask('x'.repeat(30_000_000))].map(
+        (call) => call.catch(({ name, code, unconfirmed }) => [name, code, unconfirmed]),
+      ),
+    );
+  expect(await errorsOf(client)).toEqual(await errorsOf(peer));
 });
 
 test('a connected program sends requests, and keeps its default for receipts under lan', async () => {

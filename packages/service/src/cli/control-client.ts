@@ -149,7 +149,9 @@ export class ControlClient {
     return this.request('publish', params, onProgress);
   }
 
-  async ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
+  async ask(given: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
+    // The peer would hang up on the longest lines, and it refuses this part in the same way.
+    const text = given.slice(0, textCharactersMax);
     const onUpdate = (answer: JsonAnswer) => onAnswer?.(answerFromJson(answer));
     const result: AskResult = await this.request('ask', { text, tags, timeoutMs }, onUpdate);
     return { ...result, answers: result.answers.map(answerFromJson) };

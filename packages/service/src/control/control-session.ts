@@ -185,7 +185,7 @@ export class ControlSession implements ControlListener {
     if (fields === undefined || !isId(fields.id ?? 0)) {
       const reason = fields
         ? `an "id" is neither a number nor a string of up to ${idCharactersMax} characters`
-        : 'a request is not a JSON object in UTF-8';
+        : `a request is ${isTooLong ? 'too large, or ' : ''}not a JSON object in UTF-8`;
       this.disconnect('INVALID_REQUEST', reason, 'send lines like {"id":1,"method":"members"}');
       return;
     }

@@ -65,6 +65,8 @@ export class Link implements FrameHandler {
   /** The bounds of that start if any clock may be wrong. The neighbor's greeting sets both. */
   start: Start | undefined;
   wantsHistory = false;
+  /** The stream that the neighbor had begun when it greeted this peer. */
+  ownStream: string | undefined;
   /** When the neighbor last showed that it takes messages. Invariant: it only grows. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
   /** When the neighbor last said that bytes reach it. */
@@ -122,7 +124,8 @@ export class Link implements FrameHandler {
     if (!this.peer.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
   }
 
-  greeted({ awakeMs, noHistory }: Hello, start: Start): void {
+  greeted({ awakeMs, noHistory, stream }: Hello, start: Start): void {
+    this.ownStream = stream;
     this.start = start;
     this.wantsHistory = noHistory !== true;
     this.startMs = this.offeredMs - awakeMs;

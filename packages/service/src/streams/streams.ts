@@ -304,6 +304,7 @@ export class Streams {
     link.greet({
       ...this.startTime.greeting,
       noHistory: !wantsHistory || undefined,
+      stream: this.own?.stream.key,
       ...(runs.length > 0 && { runs }),
       ...(awaited.length > 0 && { awaited }),
     });

@@ -110,6 +110,8 @@ const frames = {
     runs: is.optional(is.listOf(is.count)),
     /** The members of a mesh that the sender has lost, and how long ago. They may return. */
     awaited: is.optional(is.listOf(is.tupleOf(isAddress, is.count))),
+    /** The sender's own stream, if it has published anything. */
+    stream: is.optional(isName),
     /** The sender asks for no messages from before its start. */
     noHistory: is.mark,
     /** The names of all frames, such as `data` and `map/push`. A peer must send this list. */

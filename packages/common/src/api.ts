@@ -382,7 +382,7 @@ export interface PeerCalls {
    *
    * - Without a topic, the content must not be empty. A text with a line break or another control
    *   character is then a large message, like one beyond about 1 kB.
-   * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
+   * - A peer waits for its `publishRate`, for the slow readers of the topic, and in its first 2
    *   seconds for a neighbor. Messages can wait while the memory budget has room.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
    *   address and a counter into the text.

@@ -547,8 +547,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const count = this.#responder.unfinishedCount;
     const requests = count > 0 ? [pluralize(count, 'request')] : [];
     const unfinished = [...requests, ...(this.#dispatcher?.unfinished ?? [])];
-    if (unfinished.length === 0) return unfinished;
-    const problem = `this peer closes before its program has finished ${unfinished.join(', ')}`;
+    const all = [...unfinished, ...this.node.agent.life.unfinished];
+    if (all.length === 0) return unfinished;
+    const problem = `this peer closes before its program has finished ${all.join(', ')}`;
     const effect = 'That work goes on while the process runs, but can no longer use the peer';
     const text = `${problem}. ${effect}: make it quicker, or raise --close-timeout`;
     this.warn(text, 'HANDLERS_BEHIND', { isAboutClosing: true });

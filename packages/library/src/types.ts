@@ -149,8 +149,8 @@ interface PeerSettings extends NodeSettings {
   logLiveness: 'on' | 'off';
   /**
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Beyond this
-   * number, the oldest is dropped, with a `gap` event. By default, only memory limits a queue, and
-   * a slow reader slows its publishers before that runs out. See docs/reference/limits.md#queues.
+   * number, the oldest is dropped, with a `gap` event. By default, a slow reader loses nothing, and
+   * slows the publishers of its topics. See docs/reference/limits.md#slow-readers.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
@@ -359,7 +359,7 @@ export interface Peer
   /**
    * Also calls the handler for each message on the topic. The returned function removes the
    * handler. The subscription ends with its last handler, unless it was also made without one.
-   * In that case, a new handler also gets the earlier messages that are still on their way.
+   * In that case, a new handler also gets the earlier messages that have found no reader.
    * Removing a handler that has a `concurrency` discards its queue, with a warning.
    */
   subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
@@ -422,15 +422,15 @@ export interface Peer
    */
   flush(options?: HandoverOptions): Promise<void>;
   /**
-   * Takes no new messages or requests, and lets the responder, the handlers and the loops finish
-   * those that they have. They can make any call meanwhile. Then it waits like `flush`, and closes
-   * in any case. If something could not be handed over, the peer emits a `warning`, and the call
-   * resolves with the loss.
+   * Takes the messages that the neighbors have published so far, and then no new messages or
+   * requests. The responder, the handlers, the listeners and the loops finish those that they have,
+   * and can make any call meanwhile. Then it waits like `flush`, and closes in any case. If
+   * something could not be handed over, the peer emits a `warning`, and the call resolves with the
+   * loss.
    *
-   * All of this shares the timeout, of which the last fifth, but at most 2 seconds, is kept for the
-   * handover. The warning `HANDLERS_BEHIND` names the work that was cut off. The peer does not wait
-   * for a call that itself awaits `close`, for a responder whose callers have all timed out, or for
-   * a loop that takes more than 2 seconds for one message.
+   * All of this shares the timeout. The warning `HANDLERS_BEHIND` names the work that was cut off.
+   * The peer does not wait for a call that itself awaits `close`, or for a responder whose callers
+   * have all timed out. See docs/reference/limits.md#closing.
    *
    * The peer also hands over the messages that it holds for others, and rejects the calls of
    * `publish` that still wait for the rate limit. In a partition, it warns with `HANDOVER_DOUBTFUL`

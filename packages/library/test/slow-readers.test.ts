@@ -63,9 +63,7 @@ test('it loses nothing beside a fast reader, and a warning at the publisher name
   await publish(1_000, row);
   await finish(1_000);
   expect([count, counts]).toEqual([1_000, { handled: 1_000, missed: 0 }]);
-  expect(warnings[0]).toContain(
-    `publish() on rows waits for a slow reader at ${receiver.address}`,
-  );
+  expect(warnings[0]).toContain(`publish() on rows waits for a slow reader at ${receiver.address}`);
 });
 
 test('with a queueSize it slows no publisher, and loses the oldest messages', async () => {

@@ -187,6 +187,7 @@ export class Lifecycle {
     else if (isFirstCall) this.endMessages();
     const hasWork = () => this.work.values().some((one) => one.isRunning());
     const handOver = (leftMs: number) => {
+      if (this.takesMessages) this.unfinished.push('the messages that were on their way');
       for (const one of this.work) this.unfinished.push(...(one.end?.() ?? []));
       this.work.clear();
       this.endMessages();

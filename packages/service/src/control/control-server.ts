@@ -167,6 +167,7 @@ export class ControlServer implements SessionOwner {
   private addMonitor(session: ControlSession): void {
     if (!this.sessions.has(session) || this.monitors.has(session)) return;
     this.monitors.add(session);
+    session.isMonitor = true;
     if (this.monitors.size > 1) return;
     const show = (event: AgentEvent) => {
       // All monitors share the bytes of a line.

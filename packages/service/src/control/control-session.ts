@@ -49,6 +49,7 @@ const idCharactersMax = 64;
 const overheadBytes = { line: 200, request: 600 };
 
 export class ControlSession implements ControlListener {
+  isMonitor = false;
   wantsGaps = false;
   /** If this is set, the client monitors only the messages on these topics. */
   only: Only | undefined;
@@ -80,17 +81,17 @@ export class ControlSession implements ControlListener {
       dropOldest: () =>
         this.disconnect('CLOSED', 'the client has stopped reading', 'read its lines'),
     });
-    this.unread.isWaitedFor = false;
   }
 
   private get keys(): string[] | undefined {
     const { only } = this;
+    if (!this.isMonitor) return [];
     return only && [...only.topics, ...only.patterns.map((pattern) => ({ pattern }))].map(keyOf);
   }
 
   /** Whether messages wait for it, and it has not stopped reading. */
   get isBehind(): boolean {
-    return this.unread.length > 0 && this.agent.flow.readers.isWorking(this.unread);
+    return this.isFull && this.agent.flow.readers.isWorking(this.unread);
   }
 
   wants(topic = ''): boolean {
@@ -119,7 +120,7 @@ export class ControlSession implements ControlListener {
     while (!this.isFull && this.unread.length > 0) {
       const { bytes, isMessage } = this.unread.take() as Line;
       if (!isMessage) this.otherBytes -= overheadBytes.line + bytes.length;
-      this.isFull = !this.channel.write(bytes);
+      this.write(bytes);
     }
     this.endIfDone();
   }
@@ -145,18 +146,19 @@ export class ControlSession implements ControlListener {
   /** @param from is given for a message, and names the neighbor that has brought it. */
   send(bytes: Uint8Array, from?: string): void {
     if (this.isClosed) return;
-    if (!this.isFull) {
-      this.isFull = !this.channel.write(bytes);
-      return;
-    }
+    if (!this.isFull) return this.write(bytes);
     const isMessage = from !== undefined;
     const { unreadBytesMax } = this.server.limits;
-    if (isMessage) this.unread.isWaitedFor = true;
-    else this.otherBytes += overheadBytes.line + bytes.length;
+    if (!isMessage) this.otherBytes += overheadBytes.line + bytes.length;
     if (this.otherBytes <= unreadBytesMax)
       return this.unread.add({ bytes, isMessage }, bytes, overheadBytes.line, bytes.length, from);
     const reason = `the client has left over ${unreadBytesMax} bytes unread`;
     this.disconnect('CLOSED', reason, 'read faster');
+  }
+
+  private write(bytes: Uint8Array): void {
+    this.isFull = !this.channel.write(bytes);
+    if (this.isFull) this.unread.progressed();
   }
 
   private recharge(): void {

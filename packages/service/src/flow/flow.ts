@@ -22,30 +22,27 @@
  * it. A relay does likewise before it would evict what the next peer lacks.
  */
 
-import type { NodeId } from '@hearsay/common/address';
 import type { PublishResult } from '@hearsay/common/api';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import { success } from '@hearsay/common/result';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { Lane } from '../link/windows.js';
-import { nameOf } from '../members/member-entry.js';
 import { Charge } from '../memory/budget.js';
 import type { Reader } from '../memory/reader.js';
 import { steps } from '../turn.js';
 import type { Checked } from '../types.js';
 import type { SlowReport } from '../wire/stream-message.js';
+import { Dependencies, dependsOn } from './dependencies.js';
 import { type Obstacle, type ObstacleParts, Obstacles, type Place } from './obstacles.js';
 import { Readers } from './readers.js';
 import { Reports, type SlowReader } from './reports.js';
+import { WaitWarnings } from './wait-warnings.js';
 import { type Call, callBytes, WaitingCalls } from './waiting-calls.js';
 
 /** While anything is slow, the reports are repeated and the progress is checked this often. */
 const tickMs = 500;
-/** A call that has waited so long causes a warning, and the next one for that member can follow. */
-const warningMs = { after: 5_000, every: 60_000 };
 
 const none: readonly never[] = [];
 
@@ -64,11 +61,10 @@ export class Flow {
   private hasChanged = false;
   /** The slow readers for which too many calls of callers that do not await are waiting. */
   private flooded: readonly Obstacle[] = none;
-  /** The obstacles that each reader has published into. An entry ends with its obstacle. */
-  private readonly dependencies = new Map<Reader, Set<string>>();
+  private readonly dependencies = new Dependencies();
   private unsentBytes = 0;
   private readonly charge: Charge;
-  private readonly warnedMs: BoundedMap<NodeId, number>;
+  private readonly warnings: WaitWarnings;
   private readonly timer: Timer;
 
   constructor(
@@ -83,7 +79,7 @@ export class Flow {
     this.waiting = new WaitingCalls((call) => this.obstacleOf(call), peer.runtime);
     this.charge = new Charge(memory.shares.outgoing);
     this.charge.share.owners.push(() => (this.isIdle ? 0 : this.charge.bytes));
-    this.warnedMs = new BoundedMap(peer.limits.countedNeighborsMax);
+    this.warnings = new WaitWarnings(peer, parts.members.list);
     this.timer = peer.timers.create(() => this.tick());
     life.workListeners.add(this.changed);
     turn.define(steps.flow, () => this.review());
@@ -145,17 +141,10 @@ export class Flow {
       const obstacle = obstacles[at] as Obstacle;
       if (!obstacle.holds(call)) continue;
       if (caller === undefined) return obstacle;
-      this.addDependency(caller, obstacle);
-      if (obstacle.id !== caller.id && !obstacle.waitsFor.includes(caller.id)) return obstacle;
+      if (this.dependencies.add(caller, obstacle)) this.changed();
+      if (!dependsOn(obstacle, caller)) return obstacle;
     }
     return undefined;
-  }
-
-  private addDependency(caller: Reader, { id }: Obstacle): void {
-    const ids = this.dependencies.getOrInsertComputed(caller, () => new Set());
-    if (ids.has(id)) return;
-    ids.add(id);
-    this.changed();
   }
 
   // Receiving
@@ -208,7 +197,7 @@ export class Flow {
     const lags = this.findLags();
     this.obstacles = lags === none ? this.readerObstacles : [...this.readerObstacles, ...lags];
     this.unsentBytes = lags.reduce((most, one) => Math.max(most, one.unsentBytes ?? 0), 0);
-    if (this.dependencies.size > 0) this.updateDependencies();
+    if (this.dependencies.update(this.obstacles)) this.changed();
     if (waiting.count > 0) waiting.review();
     if (waiting.count > 0 || this.flooded.length > 0) this.flooded = this.findFlooded();
     this.recharge();
@@ -229,12 +218,13 @@ export class Flow {
     const { readers, program } = this;
     readers.review();
     this.reports.forgetOld();
+    this.parts.streams.retention.review();
     // A reader's progress is no acknowledgement, so the neighbors that wait for one are told of it.
     const tookMs = Math.max(readers.tookMs, program.progressMs);
     if (readers.nowMs - tookMs <= 2 * tickMs) this.parts.streams.acknowledgements.reportReading();
     this.hasChanged = true;
     this.review(true);
-    this.warn();
+    this.warnings.check(this.waiting.lines.values());
   }
 
   private findSlowReaders(): Obstacle[] {
@@ -261,22 +251,10 @@ export class Flow {
     return lags;
   }
 
-  private updateDependencies(): void {
-    for (const [reader, ids] of this.dependencies) {
-      const present = this.obstacles.filter(({ id }) => ids.has(id));
-      const waitsFor = [...new Set(present.flatMap((one) => [one.id, ...one.waitsFor]))].sort();
-      if (present.length < ids.size) this.dependencies.set(reader, new Set(present.map(idOf)));
-      if (present.length === 0) this.dependencies.delete(reader);
-      if (waitsFor.join() === reader.waitsFor.join()) continue;
-      reader.waitsFor = waitsFor;
-      if (this.readers.slow.has(reader)) this.changed();
-    }
-  }
-
   private findFlooded(): Obstacle[] {
     const { waitingBytesMax } = this.context.peer.limits;
     return [...this.waiting.lines.values()].flatMap(({ obstacle, calls, weight }) => {
-      const isForReader = obstacle.unsentBytes === undefined && calls.at(0)?.caller === undefined;
+      const isForReader = obstacle.kind === 'reader' && calls.at(0)?.caller === undefined;
       return isForReader && weight > waitingBytesMax ? [obstacle] : [];
     });
   }
@@ -299,28 +277,7 @@ export class Flow {
     const { count, bytes } = this.waiting;
     this.charge.set(count * callBytes, Math.max(bytes, this.unsentBytes));
   }
-
-  private warn(): void {
-    const { nowMs } = this.readers;
-    for (const { obstacle, calls } of this.waiting.lines.values()) {
-      const { sinceMs = nowMs, name } = calls.at(0) ?? {};
-      const { member: address } = obstacle;
-      const quietMs = nowMs - (this.warnedMs.get(address) ?? -Infinity);
-      if (nowMs - sinceMs < warningMs.after || quietMs < warningMs.every) continue;
-      this.warnedMs.setNewest(address, nowMs);
-      const entry = this.parts.members.list.entries.get(address);
-      const remedy =
-        obstacle.unsentBytes === undefined
-          ? 'make it faster, or give it a queueSize if it may lose messages'
-          : 'check its process and the network';
-      const reader = { name: entry ? nameOf(entry).name : address, address };
-      const topic = name || undefined;
-      this.context.peer.runtime.record({ event: 'slow-reader', ...reader, topic, remedy });
-    }
-  }
 }
-
-const idOf = ({ id }: Obstacle) => id;
 
 function slowReaderOf({ id, terms, waitsFor, progressMs }: Reader): SlowReader {
   return { id, keys: terms.keys(), waitsFor, progressMs };

@@ -23,8 +23,9 @@ export interface Place {
 
 /** A slow reader, or a neighbor that is behind in this peer's stream. */
 export interface Obstacle extends Omit<SlowReader, 'keys'> {
+  readonly kind: 'reader' | 'neighbor';
   readonly member: NodeId;
-  /** The bytes that this peer has yet to send. This is undefined for a reader. */
+  /** The bytes that this peer has yet to send to the neighbor. */
   readonly unsentBytes?: number;
   holds(place: Place): boolean;
 }
@@ -53,7 +54,7 @@ export class Obstacles {
       return all.length > 0 && (reader.keys === undefined || isNamed(reader.keys));
     };
     const holds = (place: Place) => (echo || place.isOfClient) && isRead(place);
-    return { ...reader, member: this.peer.selfId, holds };
+    return { ...reader, kind: 'reader', member: this.peer.selfId, holds };
   }
 
   ofMember(member: NodeId, readers: readonly SlowReader[]): Obstacle[] {
@@ -68,7 +69,7 @@ export class Obstacles {
         if (keys.has(key) || !hasPatterns || key === '') return keys.has(key);
         return topicLists.index.patterns.matching(name).some((one) => keys.has(one));
       };
-      return { ...reader, member, holds };
+      return { ...reader, kind: 'reader', member, holds };
     });
   }
 
@@ -100,7 +101,8 @@ export class Obstacles {
       (isServed && isBeyondBuffer(place) && this.parts.topicLists.subscribes(member, place.key));
     const waitsFor = readers.flatMap((one) => [one.id, ...one.waitsFor]);
     const unsentBytes = own.offset - offset;
-    return { id: member, member, progressMs: lag.progressMs, waitsFor, unsentBytes, holds };
+    const { progressMs } = lag;
+    return { kind: 'neighbor', id: member, member, progressMs, waitsFor, unsentBytes, holds };
   }
 
   get acceptedBytesMax(): number {

@@ -36,7 +36,9 @@ export class Receipts {
   }
 
   /** Call `collect` when the message is sent. The last receipt gives the result to `flow`. */
-  expect(message: Checked, flow: Flow) {
+  expect(given: Checked, flow: Flow) {
+    // The stream has a copy of the content.
+    const message = { ...given, content: '' };
     const { topic, bytes, options, done } = message;
     const { context, members, answers } = this;
     const { onProgress, timeoutMs = context.peer.limits.deliveryMs } = options;

@@ -22,8 +22,13 @@ import type { HostContext } from '../host-context.js';
 import type { MemoryBudget } from '../memory/budget.js';
 import { steps } from '../turn.js';
 import { pagesFor, Ring } from './ring.js';
-import type { Lag } from './sender.js';
 import type { Stored, StreamLog } from './stream-log.js';
+
+/** The first batch that a neighbor lacks, and when that neighbor last made progress. */
+export interface Lag {
+  readonly batch: Stored;
+  readonly progressMs: number;
+}
 
 /** The objects that describe a batch take about this much memory, and each of its topics more. */
 const batchOverheadBytes = 500;
@@ -109,8 +114,8 @@ export class Retention {
       this.service.turn.request(steps.retention);
   }
 
-  /** The neighbors may have been sent batches that were owed. */
-  linksRan(): void {
+  /** Some batches may no longer be owed. */
+  review(): void {
     if (this.bytes > this.bytesMax) this.service.turn.request(steps.retention);
   }
 

@@ -23,7 +23,7 @@ import { isPrefix, type Outline } from '../wire/topic-outline.js';
 import type { Agenda } from './agenda.js';
 import { baseAt, firstBase, skippedBefore } from './bases.js';
 import type { DataFrames } from './data-frames.js';
-import type { Retention } from './retention.js';
+import type { Lag, Retention } from './retention.js';
 import type { Pin } from './ring.js';
 import { Selection } from './selection.js';
 import type { Sources } from './sources.js';
@@ -41,11 +41,6 @@ interface Cursor {
   want: Omit<Want, 'type' | 'stream'>;
   /** The next messages may precede the neighbor's start, so its beginning is checked again. */
   mayBeEarly: boolean;
-}
-
-export interface Lag {
-  readonly batch: Stored;
-  readonly progressMs: number;
 }
 
 /** What the senders of all links share. */

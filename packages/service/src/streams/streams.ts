@@ -89,10 +89,10 @@ import { Keeper } from './keeper.js';
 import { LateMembers } from './late-members.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
-import { Retention } from './retention.js';
+import { type Lag, Retention } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
-import { type Lag, Sender, type SenderParts } from './sender.js';
+import { Sender, type SenderParts } from './sender.js';
 import { Senders } from './senders.js';
 import { Sources } from './sources.js';
 import { Stream } from './stream.js';
@@ -210,7 +210,7 @@ export class Streams {
   /** The links have sent the frames of this turn. */
   linksRan(): void {
     this.senderParts.frames.clear();
-    this.retention.linksRan();
+    this.retention.review();
   }
 
   /** A relay answers only for the neighbors whose source it is. */

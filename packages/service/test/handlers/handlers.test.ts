@@ -43,7 +43,12 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
     };
   };
   const handlers = on.map(parseHandler).flatMap((one) => (one.ok ? one.value : []));
-  const handling = { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency, messageRate: 1_000_000 };
+  const handling = {
+    on: handlers,
+    handlerTimeoutMs: timeoutMs,
+    handlersMax: concurrency,
+    messageRate: 1_000_000,
+  };
   const tags = { 'data-center': 'a' };
   const spawn = (port: number, name: string) =>
     simulator.spawn(

@@ -2,7 +2,7 @@
  * Counts the calls of a handler, a listener or a responder that have not finished, so that closing
  * can wait for them. The step of a `for await` loop counts as such a call.
  *
- * The asynchronous context tells which call is running. Closing must not wait for a call that itself
+ * The asynchronous context tells which call is running. Closing must not wait for a call that
  * awaits `close`, and a wait in `publish` counts as progress of the reader that has made the call.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';

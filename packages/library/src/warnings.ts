@@ -106,8 +106,8 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `${problem} ${limit}: ${record.remedy}`, isHarmless: true };
     }
     case 'slow-reader': {
-      const { name, address, topic, remedy } = record;
-      const reader = name === address ? address : `${name} (${address})`;
+      const { name, peer, topic, remedy } = record;
+      const reader = name === peer ? peer : `${name} (${peer})`;
       const call = topic === undefined ? 'publish()' : `publish() on ${quote(topic)}`;
       return {
         text: escapeControlCharacters(`${call} waits for a slow reader at ${reader}: ${remedy}`),

@@ -1,4 +1,4 @@
-/** A reader that makes progress loses nothing. It slows the publishers of its topics, and no others. */
+/** A reader that makes progress loses nothing. It slows only the publishers of its topics. */
 import { expect, test } from 'vitest';
 import type { Message, Peer, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';

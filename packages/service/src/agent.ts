@@ -1,7 +1,7 @@
 /**
- * What a program can ask of a peer: members, maps, topics, queries and messages. The agent
- * checks these calls for the library, the control socket and the handlers. A message then travels in
- * this peer's stream, a query is flooded by `Broadcasts`, and `Answers` brings the replies back.
+ * What a program can ask of a peer: members, maps, topics, queries and messages. The agent checks
+ * these calls for the library, the control socket and the handlers. A message then travels in this
+ * peer's stream, a query is flooded by `Broadcasts`, and `Answers` brings the replies back.
  *
  * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
  * throw, so the code of a user has to be deferred.

@@ -447,7 +447,7 @@ export const RECORDS = {
    */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** A call of `publish` has waited five seconds for a slow reader at this member. */
-  'slow-reader': warning({ name: 'text', address: 'text', topic: 'text?', remedy: 'text' }),
+  'slow-reader': warning({ name: 'text', peer: 'text', topic: 'text?', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */
   'maps-full': warning({ evicted: 'number', author: 'text' }),
   /**

@@ -36,7 +36,7 @@ export class WaitWarnings {
       if (nowMs - sinceMs < longWaitMs || quietMs < pauseMs) continue;
       this.warnedMs.setNewest(address, nowMs);
       const entry = this.members.entries.get(address);
-      const reader = { name: entry ? nameOf(entry).name : address, address };
+      const reader = { name: entry ? nameOf(entry).name : address, peer: address };
       const remedy = remedies[kind];
       runtime.record({ event: 'slow-reader', ...reader, topic: topic || undefined, remedy });
     }

@@ -29,7 +29,7 @@ import { commandFor, type HandledEvent, type OwnPeer } from './handler-command.j
 import { HandlerOutput, OUTPUT_LIMITS } from './handler-output.js';
 
 export const HANDLER_LIMITS = {
-  /** Events other than messages for one handler: a `join` for each member of the largest network. */
+  /** For one handler, apart from messages: a `join` for each member of the largest network. */
   waitingEventsMax: 4_096,
   /** Each handler allows this much memory in the share `unread`, as long as the budget has room. */
   waitingBytesMax: 67_108_864,

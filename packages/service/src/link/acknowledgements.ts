@@ -1,6 +1,7 @@
 /**
  * Acknowledges the frames of the neighbors, which lets them send more. An acknowledgement waits
- * while its neighbor exceeds its rate, or this peer cannot take more. Messages and maps count apart.
+ * while its neighbor exceeds its rate, or this peer cannot take more. Messages and maps are
+ * counted apart.
  */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';

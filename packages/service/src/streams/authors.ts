@@ -6,8 +6,8 @@ import type { Stream } from './stream.js';
 
 /**
  * Who the neighbor at a stream's address is. A successor is a process that has started after the
- * stream's messages. That is unknown until this peer has both times. A slow clock makes a start seem
- * later, so an author also names its stream when it connects.
+ * stream's messages. That is unknown until this peer has both times. A slow clock makes a start
+ * seem later, so an author also names its stream when it connects.
  */
 export function processAt(
   links: Links,

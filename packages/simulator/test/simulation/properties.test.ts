@@ -219,6 +219,8 @@ test('every property has a test that violates it', () => {
     ...['begins-at-call', 'no-needless-resend'],
     // These are in excuses.test.ts.
     ...['arrives-in-time', 'history-owed'],
+    // These are in readers.test.ts.
+    ...['reader-loses-nothing', 'readers-go-on', 'slows-own-topics'],
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

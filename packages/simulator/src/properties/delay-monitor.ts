@@ -81,7 +81,7 @@ export class DelayMonitor {
     const route = routes.between(author, user.station, dueSinceMs);
     if (routes.isHindered(route, calmMs)) return false;
     const hasLiar = route.some(({ isLiar }) => isLiar);
-    return !excuses.accept(hasLiar ? 'delayed-by-liar' : this.sequences.mayForget);
+    return !excuses.accept(hasLiar ? 'delayed-by-liar' : this.sequences.mayBeLate(message, calmMs));
   }
 
   private fail({ user, name }: Sink, message: Publication, why: string): void {

@@ -131,6 +131,9 @@ export const excuses = {
   'delayed-by-liar': security(
     "With TLS, a neighbor cannot change, repeat or reorder another author's messages, but can delay them by seconds.",
   ),
+  'relay-is-full': limits(
+    'If its process or its link is too slow for them, they all wait once the retention is full.',
+  ),
   'starved-by-lines': limits(
     'If they alone overload the link, they can delay liveness replies until a live member counts as dead.',
   ),

@@ -258,12 +258,11 @@ export class GapExcuses {
   /** The time or the size of the retention may have removed the message. */
   private mayBeEvicted(user: User, message: Publication): Excuse | undefined {
     const { plan, simulator } = this.cluster;
-    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
+    const { retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
     const ageMs = simulator.nowMs - message.calledMs;
     if (this.hasKeptReading(user, message)) return undefined;
     if (ageMs >= retentionMs) return 'retention-time';
-    if (retentionBytes && this.bytesAfter(message) >= retainedShareMin * retentionBytes)
-      return 'retention-size';
+    if (this.mayFillRetention(message)) return 'retention-size';
     const rateOf = (one: { kind: string; rate?: number }) => Math.max(1, one.rate ?? 1);
     const isFastEnough = (one: { kind: string }) => rateOf(one) * ageMs >= retentionMs;
     const mayBeFast =
@@ -288,6 +287,18 @@ export class GapExcuses {
     // A pause that a slow reader causes is no lack of progress.
     const stillMs = plan.agent?.readers ? 0 : routes.pausedMs(route, calledMs - limits.stuckMs);
     return stillMs < limits.stuckMs - meetingMs;
+  }
+
+  /** A peer takes no more while its retention is full of what a hindered neighbor lacks. */
+  mayWaitForRelay(message: Publication, calmMs: number): Excuse | undefined {
+    const { routes } = this.checker;
+    const isHindered = !this.cluster.isMesh && routes.isHindered(routes.all, calmMs);
+    return isHindered && this.mayFillRetention(message) ? 'relay-is-full' : undefined;
+  }
+
+  private mayFillRetention(message: Publication): boolean {
+    const { retentionBytes = Infinity } = this.cluster.plan.agent?.settings ?? {};
+    return this.bytesAfter(message) >= retainedShareMin * retentionBytes;
   }
 
   /** The memory of this message, and of those that a peer can have stored after it. */

@@ -116,8 +116,8 @@ export class SequenceChecker {
     return skipped && !this.claims.isBeforeStart(user, skipped) ? 'only-classic-path' : undefined;
   }
 
-  get mayForget(): Excuse | undefined {
-    return this.excuses.mayForget;
+  mayBeLate(message: Publication, calmMs: number): Excuse | undefined {
+    return this.excuses.mayForget ?? this.excuses.mayWaitForRelay(message, calmMs);
   }
 
   /** Whether a sink still waits for this message or a gap for it. */

@@ -66,6 +66,20 @@ test('Ctrl-C ends a running handler and removes its files, but an earlier daemon
   await expect.poll(exist).toEqual([true, true]);
 });
 
+test('a handler can make its own peer leave, and the queued runs still happen', async () => {
+  const other = await real.createPeer({ overlay: 'mesh' });
+  const joined = once(other, 'member-join');
+  const leave = `${commands.hearsay.map((word) => `'${word}'`).join(' ')} leave`;
+  const handler = `message=if [ "$HEARSAY_MESSAGE_TEXT" = leave ]; then ${leave}; fi; echo done`;
+  const words = ['--overlay', 'mesh', '--connect', other.address, '--on', handler];
+  const peer = new Program([...commands.peer, ...words], { cwd: scratchFolder() });
+  await joined;
+  await Promise.all(['leave', 'later'].map((text) => other.publish(text)));
+  expect(await peer.untilExit()).toBe(0);
+  expect(peer.stdout.match(/text=done/g)).toHaveLength(2);
+  expect(peer.stdout).not.toMatch(/handlers-behind|handler-failed/);
+});
+
 test('kill -9 leaves no file of a running handler behind', async () => {
   const handler = 'echo running; while [ -e "$HEARSAY_MESSAGE_FILE" ]; do sleep 0.1; done';
   const { temporary, other, peer, logged } = await peerWith('--on', `message=${handler}`);

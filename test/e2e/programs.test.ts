@@ -1,9 +1,11 @@
 /** A peer that another program writes to and reads from. */
+import { once } from 'node:events';
 import { expect, test } from 'vitest';
+import { real } from '../../packages/library/test/nodes.js';
 import { scratchFolder } from '../kit/folders.js';
 import { skipFor, whyMissing } from '../kit/missing-tools.js';
 import { freePort } from '../kit/ports.js';
-import { commands, runWell } from '../kit/programs.js';
+import { commands, Program, runWell } from '../kit/programs.js';
 import { Markdown } from '../markdown.js';
 import { DailySession } from './control-harness.js';
 
@@ -19,6 +21,25 @@ test.each(['json', 'text'])('with --log-format %s, answers never disturb JSON', 
   expect(stdout).toContain(':GOSSIP1:/not a command');
   if (format !== 'json') return;
   for (const line of stdout.trimEnd().split('\n')) expect(JSON.parse(line)).toHaveProperty('event');
+});
+
+test('--stdin stops reading for a slow reader, which then gets every line', async () => {
+  const reader = await real.createPeer({ profile: 'lan', host: '127.0.0.1', name: 'reader' });
+  const joined = once(reader, 'member-join');
+  const flags = ['--profile', 'lan', '--connect', reader.address, '--control', 'off', '--stdin'];
+  const writer = new Program([...commands.peer, ...flags], { cwd: scratchFolder() });
+  await joined;
+  const expected = Array.from({ length: 20_000 }, (_, index) => index);
+  for (const number of expected) writer.child.stdin.write(`${number} ${'x'.repeat(850)}\n`);
+  const numbers: number[] = [];
+  for await (const { text } of reader) {
+    numbers.push(Number.parseInt(text, 10));
+    if (numbers.length === expected.length) break;
+    if (numbers.length > 1) continue;
+    await writer.printed(/slow-reader name=reader /);
+    expect(writer.child.stdin.writableLength).toBeGreaterThan(0);
+  }
+  expect(numbers).toEqual(expected);
 });
 
 test('the commands of redis.md send a message between two peers', async (context) => {

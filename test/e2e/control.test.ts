@@ -250,7 +250,7 @@ test('a monitor that is not read is disconnected, and the peer goes on', async (
     await expectRun('hearsay publish --file file', 1, 'no neighbor');
     return readFileSync(log, 'utf8');
   };
-  await expect.poll(publish).toMatch(/ control-closed reason=.* bytes unread/);
+  await expect.poll(publish).toMatch(/ control-closed reason="the client has stopped reading"/);
   await expectRun('hearsay members', 0, 'alive');
 });
 

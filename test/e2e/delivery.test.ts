@@ -138,7 +138,9 @@ async function stopPublishing(members: readonly Member[]): Promise<void> {
   await untilTogether(members);
   for (const member of members) {
     await expect.poll(() => member.report.accepted, patiently).toBe(member.report.published);
-    expect([member.report.problems, member.program.stderr]).toEqual([[], '']);
+    // A publisher rightly names a frozen or cut-off member for which it has waited.
+    const stderr = member.program.stderr.replace(/^.*(\[SLOW_READER\]|--trace-warnings).*\n/gm, '');
+    expect([member.report.problems, stderr]).toEqual([[], '']);
   }
 }
 

@@ -17,6 +17,8 @@ const batchMax = 512;
 const msPerMessage = 0.5;
 /** A program may never iterate, so even a long queue keeps only this much data without a loop. */
 const unclaimedDataBytesMax = 268_435_456;
+/** Every peer gets the messages without a topic, whether its program wants them or not. */
+const unaskedCountMax = 1_024;
 
 /** What the queues of one peer share. */
 export interface QueueHost {
@@ -80,7 +82,7 @@ export class MessageQueue {
     const { host, items } = this;
     const { inbox, queueSize = Infinity } = host;
     if (this.room <= 0) this.dropOldest();
-    while (!this.hasReaders && items.bytes > unclaimedDataBytesMax) this.dropOldest();
+    while (!this.hasReaders && this.isFullWithoutReader) this.dropOldest();
     host.queuedCount += 1;
     items.addMessage({ message, unclaimed }, message);
     const wake = this.waitingLoops.shift();
@@ -92,6 +94,12 @@ export class MessageQueue {
     // The same message may have filled another queue.
     inbox.pause = Promise.all([inbox.pause, judged]);
     return false;
+  }
+
+  private get isFullWithoutReader(): boolean {
+    const { bytes, length, oldest } = this.items;
+    const isLong = length >= (this.host.queueSize ?? unaskedCountMax);
+    return bytes > unclaimedDataBytesMax || (isLong && !oldest?.item.message.topic);
   }
 
   private dropOldest(): void {

@@ -113,12 +113,13 @@ export class AbsentMembers {
   }
 
   /**
-   * Probes all members except a stream's author.
+   * Probes all members except a stream's author that counts as gone. A live one will connect again.
    * @returns whether each that may still run has answered since then.
    */
   probeMembers(sinceMs: number, stream?: Stream): boolean {
     const { members, links } = this;
-    const author = stream && !this.hasSuccessor(stream) ? stream.author : undefined;
+    const isGone = stream && !this.hasSuccessor(stream) && !members.list.liveAt(stream.author);
+    const author = isGone ? stream.author : undefined;
     const silent = [...links.open.values()].filter((link) => !link.pacer.probe(sinceMs));
     // A newcomer's list lacks the members that its neighbors take for dead.
     const absent = [...members.list.entries.keys(), ...this.stillLost().map(([id]) => id)]

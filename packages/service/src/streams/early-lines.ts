@@ -58,7 +58,7 @@ export class EarlyLines {
     const { first } = arrived.batch;
     const before = lines.findLastIndex((line) => line.first <= first);
     const isFull = lines.length >= limits.earlyMessagesMax;
-    const canComeAgain = this.known.source.current !== undefined || arrived.link !== undefined;
+    const canComeAgain = this.known.source.isExpected || arrived.link !== undefined;
     if (lines[before]?.first === first || (isFull && canComeAgain)) return false;
     lines.splice(before + 1, 0, {
       first,

@@ -153,6 +153,13 @@ export class Source {
     return this.suppliers.size > 0;
   }
 
+  /** Whether a neighbor sends the stream, or is its author and so is about to. */
+  get isExpected(): boolean {
+    const { links } = this.parts;
+    if (this.current !== undefined) return true;
+    return !!links.to(this.stream.author) && processAt(links, this.stream) !== 'successor';
+  }
+
   /** The link to the author, if that is the source and may leave messages out. */
   get selectingAuthor(): Link | undefined {
     return this.selecting;

@@ -139,6 +139,8 @@ export interface Neighborhood {
   ownMarks(): string[];
   /** From now on, the peer connects to this address only if it finds the same member there. */
   memberEnded(id: NodeId, identity: MemberIdentity): void;
+  /** The peer seeks this member at its address, and no longer a former one. */
+  memberIsAlive(id: NodeId, identity: MemberIdentity): void;
   /** Sends a liveness request if the link rests. */
   check(neighbor: Neighbor): void;
   /** Sends an extra liveness request over its connection. A missing reply is no strike. */

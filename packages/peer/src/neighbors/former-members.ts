@@ -55,6 +55,15 @@ export class FormerMembers {
     if (!this.marksAt.has(id)) this.marksAt.setNewest(id, marksOf(identity));
   }
 
+  /** Another process at this address has joined the cluster through other members. */
+  succeeded(id: NodeId, identity: MemberIdentity): void {
+    const former = this.marksAt.get(id);
+    if (former === undefined) return;
+    const marks = marksOf(identity);
+    if (marks.length > 0 && !marks.some((mark) => former.includes(mark)))
+      this.marksAt.setNewest(id, marks);
+  }
+
   /** The marks that a connect request to this address must name, if it must name any. */
   soughtAt(id: NodeId): readonly string[] | undefined {
     const marks = this.marksAt.get(id);

@@ -71,6 +71,7 @@ export class ServicePeer extends Peer {
         introduce: (ids) => discovery.introduce?.(ids),
         ownMarks: () => formerMembers.ownMarks(),
         memberEnded: (id, identity) => formerMembers.ended(id, identity),
+        memberIsAlive: (id, identity) => neighbors.has(id) || formerMembers.succeeded(id, identity),
         check: (neighbor: Neighbor) => liveness.ask(neighbor),
         requestReply: (neighbor: Neighbor) =>
           neighbor.sendLivenessRequest(livenessRequest(context)),

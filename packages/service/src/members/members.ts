@@ -60,9 +60,10 @@ export class Members {
     this.unreached = new UnreachedMembers(context, this.list);
     this.list.listeners.add((change, { address }) => {
       if (change === 'join') context.life.memberJoined();
-      if (change !== 'dead' && change !== 'left') return;
       const { run, name } = this.list.entries.get(address)?.claim.profile ?? {};
-      context.neighbors.memberEnded(address, { run, name });
+      const identity = { run, name };
+      if (change === 'dead' || change === 'left') context.neighbors.memberEnded(address, identity);
+      else if (change !== 'suspect') context.neighbors.memberIsAlive(address, identity);
     });
     this.probes = new MemberProbes(context, this.list, this.unreached);
     this.distantSuspects = new DistantSuspects(context, this.list, links);

@@ -68,6 +68,8 @@ export class Sender implements Producer {
   private readonly cursors = new Map<Stream, Cursor>();
   /** When the neighbor first asked any peer for each history. */
   private readonly firstWantMs = new WeakMap<Stream, number>();
+  /** The message at which this peer last had to stop sending each stream. */
+  private readonly lackedAt = new WeakMap<Stream, number>();
   /** The first one has its turn. Invariant: these are the cursors that have `isReady`. */
   private readonly ready: Cursor[] = [];
   /** The batch of which a part has been sent. No other data may come before its rest. */
@@ -106,22 +108,33 @@ export class Sender implements Producer {
    * for a batch begins when it is stored, or when the neighbor connects.
    */
   lagIn(stream: Stream, patienceMs: number): Lag | undefined {
+    const unsent = this.unsentIn(stream);
+    const isOwed = unsent || stream.kind === 'own';
+    const lag = isOwed ? this.lagAt(stream, unsent) : this.seekerLag(stream);
+    const nowMs = this.parts.peer.runtime.monotonicMs();
+    return lag && nowMs < lag.progressMs + patienceMs ? lag : undefined;
+  }
+
+  private lagAt(stream: Stream, unsent: number | undefined): Lag | undefined {
     const { link } = this;
     const { log } = stream;
-    const unsent = this.unsentIn(stream);
     const held = this.held.get(stream)?.last;
     // A neighbor without a cursor has another source, or is about to ask.
     const batch = log.find(unsent || (unsent === undefined && held ? held + 1 : log.first));
     if (batch === undefined) return undefined;
     const acknowledgedMs = unsent === undefined ? -Infinity : link.acknowledgedMs;
     const isKnown = unsent !== undefined || held !== undefined;
-    const progressMs = Math.max(
-      acknowledgedMs,
-      link.offeredMs,
-      isKnown ? batch.storedMs : -Infinity,
-    );
-    const isWorking = this.parts.peer.runtime.monotonicMs() < progressMs + patienceMs;
-    return isWorking ? { batch, progressMs } : undefined;
+    const storedMs = isKnown ? batch.storedMs : -Infinity;
+    return { batch, progressMs: Math.max(acknowledgedMs, link.offeredMs, storedMs) };
+  }
+
+  /** Outside of a mesh, a neighbor without a source may be about to ask this relay. */
+  private seekerLag(stream: Stream): Lag | undefined {
+    const hasOtherSource = !this.cursors.has(stream) && this.notes.hasSource(stream);
+    if (hasOtherSource || this.parts.peer.settings.overlay === 'mesh') return undefined;
+    const held = this.held.get(stream)?.last ?? 0;
+    const batch = stream.log.find(Math.max(held + 1, this.lackedAt.get(stream) ?? 0));
+    return batch && { batch, progressMs: batch.storedMs };
   }
 
   /** Whether the neighbor is fetching the messages before its own log from this peer. */
@@ -362,6 +375,8 @@ export class Sender implements Producer {
     const isMissing = isStart ? copied === undefined && log.evictedMs >= sinceMs : !stored;
     if ((isMissing || stored !== undefined) && !acceptsLoss) {
       this.link.send({ type: 'lacks', stream: stream.key });
+      this.lackedAt.set(stream, cursor.next);
+      this.notes.noted(stream, true);
       this.forget(stream);
       this.notes.sendSoon(stream);
       return 'idle';

@@ -34,6 +34,10 @@ export class StreamNotes implements Producer {
     else this.supplied.set(stream, 'has-source');
   }
 
+  hasSource(stream: Stream): boolean {
+    return this.supplied.get(stream) === 'has-source';
+  }
+
   /** Whether the neighbor must hear of each change of the stream at once. */
   isEager(stream: Stream): boolean {
     return !this.supplied.has(stream) || !this.lastNotes.has(stream);

@@ -213,13 +213,11 @@ export class Streams {
     this.retention.review();
   }
 
-  /** A relay answers only for the neighbors whose source it is. */
   private furthestLagIn(log: StreamLog, patienceMs: number): Lag | undefined {
     const stream = this.find(log.key);
     if (stream?.log !== log) return undefined;
     let furthest: Lag | undefined;
     for (const sender of this.senders.all) {
-      if (stream.kind !== 'own' && !sender.unsentIn(stream)) continue;
       const lag = sender.lagIn(stream, patienceMs);
       if (lag && lag.batch.first < (furthest?.batch.first ?? Infinity)) furthest = lag;
     }

@@ -66,12 +66,14 @@ export class Retention {
   /**
    * @param isSpare whether a batch's author has it, and has not asked this peer to keep it.
    * @param lagIn finds the neighbor that is furthest behind in a log, and makes progress.
+   * @param mayAskFrom gives the first message of this peer that a neighbor may ask for again.
    * @param onChange is called when `isOverfull` has changed.
    */
   constructor(
     private readonly service: ServiceContext,
     private readonly isSpare: (stored: Stored) => boolean,
     private readonly lagIn: (log: StreamLog) => Lag | undefined,
+    private readonly mayAskFrom: () => number,
     private readonly onChange: () => void,
   ) {
     this.peer = service.peer;
@@ -211,15 +213,26 @@ export class Retention {
     }
   }
 
-  /** No window bounds flooded lines, so the owed batches of other authors need a bound here. */
+  /**
+   * No window bounds flooded lines and left-out messages. So the owed batches of other authors need
+   * a bound here, and so do those that a neighbor may ask for again.
+   */
   private owedTest(bytesMax: number): (shelf: Shelf, stored: Stored) => boolean {
     const firsts = new Map<StreamLog, number>();
     const firstOwedIn = (log: StreamLog) => this.lagIn(log)?.batch.first ?? Infinity;
-    const keptBytesMax = bytesMax + 8 * this.peer.limits.sendBufferBytes + 2 * this.largestBytes;
-    return (shelf, stored) =>
-      (shelf === this.own || (shelf === this.kept && shelf.bytes <= keptBytesMax)) &&
-      !isDropped(stored) &&
-      firsts.getOrInsertComputed(stored.log, firstOwedIn) <= stored.last;
+    const { limits, runtime, settings } = this.peer;
+    const shelfBytesMax = bytesMax + 8 * limits.sendBufferBytes + 2 * this.largestBytes;
+    const oldMs = runtime.monotonicMs() - Math.min(limits.stuckMs, settings.retentionMs);
+    let askedFrom: number | undefined;
+    return (shelf, stored) => {
+      const isOwn = shelf === this.own;
+      const hasRoom = shelf.bytes <= shelfBytesMax;
+      if (isDropped(stored) || !(isOwn || (shelf === this.kept && hasRoom))) return false;
+      if (firsts.getOrInsertComputed(stored.log, firstOwedIn) <= stored.last) return true;
+      if (!isOwn || !hasRoom || stored.storedMs <= oldMs) return false;
+      askedFrom ??= this.mayAskFrom();
+      return askedFrom <= stored.last;
+    };
   }
 
   /** @param isEarly whether the author still retains the batch. @returns its cost. */

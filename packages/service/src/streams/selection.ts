@@ -64,6 +64,8 @@ export class Selection {
   private due: 'later' | 'position' | 'counts' = 'later';
   /** Invariant: these messages end at the sender's cursor, and no frame has named them. */
   private leftOut: LeftOut | undefined;
+  /** These span the left-out messages since the neighbor was last known to be past all of them. */
+  private readonly doubted = { first: 0, last: 0 };
   /** After a frame without counts, the neighbor waits for them, so all batches must be counted. */
   private lastPass: 'counted' | 'uncounted' = 'counted';
   private readonly counts: PassCounts;
@@ -90,6 +92,17 @@ export class Selection {
   /** The first message that was left out, and that no frame has named yet. */
   get leftOutFrom(): number | undefined {
     return this.leftOut?.from;
+  }
+
+  /** A neighbor that asks again discards all later frames too, so it may need these once more. */
+  get mayAskFrom(): number {
+    const { doubted, heldLast } = this;
+    const isOpen = doubted.last > heldLast && this.isInterested;
+    return isOpen ? Math.max(doubted.first, heldLast + 1) : Infinity;
+  }
+
+  private get heldLast(): number {
+    return this.link.holdings.streams.get(this.stream)?.last ?? 0;
   }
 
   /** Whether a `pass` frame is due sooner or later. */
@@ -180,6 +193,10 @@ export class Selection {
       uncountedTopics: 0,
     };
     this.leftOut.last = stored;
+    const { doubted } = this;
+    if (doubted.last <= this.heldLast || doubted.first < this.stream.log.first)
+      doubted.first = from;
+    doubted.last = stored.last;
     this.count(stored);
   }
 

@@ -157,6 +157,7 @@ export class Streams {
       service,
       (stored) => this.keeper.isStillSpare(stored),
       (log) => this.furthestLagIn(log, peer.limits.stuckMs),
+      () => Math.min(...this.senders.all.map(({ selection }) => selection?.mayAskFrom ?? Infinity)),
       onRoomChanged,
     );
     const takesMessages = (link: Link) => !this.intake.isPaused && this.transfers.admits(link);

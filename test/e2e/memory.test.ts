@@ -165,7 +165,13 @@ test('the heap levels off while topics come and go', { timeout: 900_000 }, async
   const count = Number(process.env.MEMORY_TOPICS ?? 100_000);
   const service = await startMember({ retentionTime: '1s' });
   const client = await startMember({ retentionTime: '1s', connect: [service.address] });
-  const bystander = await startMember({ retentionTime: '1s', connect: [service.address] });
+  // Without this size, its unread messages would wait for a reader until its memory is full.
+  const queueSize = 1_024;
+  const bystander = await startMember({
+    retentionTime: '1s',
+    connect: [service.address],
+    queueSize,
+  });
   await service.run('reply');
   await bystander.run('ignore', 'reply:*');
   const all = [service, client, bystander];

@@ -29,7 +29,7 @@ test('the same command gives the same trace, and the last line is JSON', async (
     breaches: [],
     traceHash: expect.stringMatching(/^[0-9a-f]{64}$/),
   });
-  expect(one.stderr).toContain('all 46 hold');
+  expect(one.stderr).toContain('all 49 hold');
 });
 
 test('--save writes every fault that chance has drawn, and the same run comes of it', async () => {
@@ -89,7 +89,7 @@ test('a plan file can let a seed lie while others restart with and without their
 test('a plan may be as long as those that --save writes', async () => {
   writeFileSync(join(folder, 'long.yaml'), `forMs: 1000\n${`#${' '.repeat(99)}\n`.repeat(30_000)}`);
   const { exit, stderr } = await session.run(`${lab} sim long.yaml --json`, folder);
-  expect([exit, stderr]).toEqual([0, expect.stringContaining('all 46 hold')]);
+  expect([exit, stderr]).toEqual([0, expect.stringContaining('all 49 hold')]);
 });
 
 test('planCharactersMax: a longer plan is refused before anything runs', async () => {

@@ -235,6 +235,7 @@ function acceptsRequests(text: string): boolean {
     isAccepted ||= refusal === undefined;
     return success({});
   };
+  const unread = { length: 0, clear: () => {} };
   const agent: Partial<Agent> = {
     publish: (content, options) => accept(publishRefusal(content, options)),
     ask: (query, options) => accept(queryRefusal(query, options)),
@@ -245,6 +246,9 @@ function acceptsRequests(text: string): boolean {
     subscribeSink: (() => accept()) as unknown as Agent['subscribeSink'],
     table: { selectors: [], end: accept } as unknown as Agent['table'],
     memory: new MemoryBudget(LIMITS, 0),
+    shellReaders: new Map(),
+    life: { work: new Set() } as unknown as Agent['life'],
+    flow: { readers: { create: () => unread }, changed: () => {} } as unknown as Agent['flow'],
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
   const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });

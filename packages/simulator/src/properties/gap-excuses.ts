@@ -62,7 +62,8 @@ export class GapExcuses {
     const { routes } = this.checker;
     const hasDetour =
       routes.relayCount(first.author.station, user.station, first.calledMs) !== undefined;
-    const isSlow = this.isDetourSlow(route) || this.hasDetourJustFailed(user, first.author);
+    const isSlow =
+      isDiverted || this.isDetourSlow(route) || this.hasDetourJustFailed(user, first.author);
     // After a validator has refused a message too, its lazy notes come later than the liar's data.
     const hasSpam = first.author.published.some(({ name }) => name.startsWith(spam));
     const isDetourRefusing = hasSpam && validators.some((one) => one !== user);

@@ -12,6 +12,7 @@ export interface Versions {
 }
 
 export interface Difference {
+  readonly program: string;
   /** The name of the achievement. */
   readonly name: string;
   readonly kind: Achievement['kind'] | 'stall';
@@ -51,7 +52,7 @@ export async function findDifferences(
   };
   let differences = [...release.achievements]
     .filter(([name]) => mayCount({ name }) && !isBehindOthers(name, release, main))
-    .map(([name, owed]) => describe(name, owed, release, main))
+    .map(([name, owed]) => ({ program, ...describe(name, owed, release, main) }))
     .filter(matters);
   while (differences.length > 0 && releaseRuns.length < timings) {
     releaseRuns.push(await runProgram(program, versions.release, releaseRuns.length));
@@ -84,7 +85,7 @@ function describe(
   owed: Achievement,
   release: RunRecord,
   main: RunRecord,
-): Difference {
+): Omit<Difference, 'program'> {
   const late = main.achievements.get(name);
   if (late === undefined) {
     const instead = main.failures.get(name) ?? 'that does not happen';

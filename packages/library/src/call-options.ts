@@ -75,7 +75,7 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
   throw errorOf(result.error);
 }
 
-/** The control socket does not pass `waitsForTurn` on, so only an embedded peer waits. */
+/** @param caller the reader whose code makes the call. */
 export function readPublishOptions(
   given: api.PublishOptions,
   defer: Environment['defer'],

@@ -91,7 +91,7 @@ export class Dispatcher implements QueueHost {
     const listeners = this.readers.create(terms);
     this.listenerCalls = new RunningCalls(peer, () => listeners);
     this.lateReaders = new LateReaders(this.queue, inbox, {
-      hasListener: () => peer.listenerCount('message') > 0,
+      hasListener: () => this.hasListener,
       claim: (message, unclaimed) => this.claim(message, unclaimed),
     });
     this.handlers = new TopicHandlers(peer, this, echo, (topic, error) =>

@@ -298,8 +298,8 @@ export class GapExcuses {
   }
 
   private mayFillRetention(message: Publication): boolean {
-    const { retentionBytes = Infinity } = this.cluster.plan.agent?.settings ?? {};
-    return this.bytesAfter(message) >= retainedShareMin * retentionBytes;
+    const { retentionBytes } = this.cluster.plan.agent?.settings ?? {};
+    return !!retentionBytes && this.bytesAfter(message) >= retainedShareMin * retentionBytes;
   }
 
   /** The memory of this message, and of those that a peer can have stored after it. */
